@@ -6,6 +6,7 @@ import io.aeron.ChannelUri;
 import io.aeron.CommonContext;
 import io.aeron.ExclusivePublication;
 import io.aeron.Publication;
+import io.aeron.ReservedValueSupplier;
 import io.aeron.driver.Configuration;
 import io.aeron.logbuffer.BufferClaim;
 import io.aeron.logbuffer.FrameDescriptor;
@@ -24,6 +25,11 @@ import org.agrona.concurrent.status.CountersReader;
  */
 public final class AsyncPublication implements Outlet
 {
+    /** The reserved value of a frame for which nobody waits, so that it needs no {@link TailProbe}. */
+    static final long ROUTINE = -1;
+
+    private static final ReservedValueSupplier AS_ROUTINE = (termBuffer, termOffset, frameLength) -> ROUTINE;
+
     /** The first retry uses the next term buffer. A second one is needed only in theory. */
     private static final int MAX_ATTEMPTS = 3;
     private static final int MTUS_PER_TERM = 8;
@@ -230,16 +236,31 @@ public final class AsyncPublication implements Outlet
         final int secondOffset,
         final int secondLength)
     {
+        return offer(first, firstOffset, firstLength, second, secondOffset, secondLength,
+            Outlet.isKeepAlive(first, firstOffset, firstLength));
+    }
+
+    /** @param isRoutine whether nobody waits for the message. */
+    public int offer(
+        final DirectBuffer first,
+        final int firstOffset,
+        final int firstLength,
+        final DirectBuffer second,
+        final int secondOffset,
+        final int secondLength,
+        final boolean isRoutine)
+    {
         if (!isReady())
         {
             return isLost ? LOST : LATER;
         }
+        final ReservedValueSupplier mark = isRoutine ? AS_ROUTINE : null;
         long result = Publication.ADMIN_ACTION;
         for (int i = 0; i < MAX_ATTEMPTS && Publication.ADMIN_ACTION == result; i++)
         {
             result = 0 == secondLength ?
-                publication.offer(first, firstOffset, firstLength) :
-                publication.offer(first, firstOffset, firstLength, second, secondOffset, secondLength);
+                publication.offer(first, firstOffset, firstLength, mark) :
+                publication.offer(first, firstOffset, firstLength, second, secondOffset, secondLength, mark);
         }
         return resultOf(result);
     }
@@ -271,6 +292,12 @@ public final class AsyncPublication implements Outlet
     {
         isLost = Publication.CLOSED == result || Publication.MAX_POSITION_EXCEEDED == result;
         return result > 0 ? SENT : isLost ? LOST : LATER;
+    }
+
+    /** Whether the sender of a frame has said that nobody waits for it. */
+    public static boolean isRoutine(final Header header)
+    {
+        return ROUTINE == header.reservedValue();
     }
 
     /** The length of the message that a first fragment begins, or more if its sender does not say. */

@@ -12,7 +12,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.DatagramChannel;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntConsumer;
 import org.agrona.collections.ArrayListUtil;
 import org.agrona.collections.Long2ObjectHashMap;
@@ -41,6 +43,8 @@ public final class DriverSockets
     boolean isReading = true;
     /** The streams that come from afar, by {@link #keyOf}. */
     final Long2ObjectHashMap<StreamWindow> farStreams = new Long2ObjectHashMap<>();
+    /** The stream from each host whose round trip was measured last. A quiet stream may have old samples. */
+    final Map<InetAddress, StreamWindow> lastMeasured = new HashMap<>();
     /** Null with security off. */
     DriverSecurity security;
     /** Null unless the driver is a member's. */
@@ -54,6 +58,8 @@ public final class DriverSockets
 
     /** Stays empty unless the driver is a {@link QueuedDriver}. */
     final ConductorQueue conductorQueue = new ConductorQueue();
+
+    final TailProbes probes = new TailProbes(this);
 
     private final Sleeper sleeper;
     private final IdleFrameFilter heartbeats = new IdleFrameFilter();
@@ -174,13 +180,14 @@ public final class DriverSockets
     }
 
     /**
-     * Gives each stream a {@link StreamWindow}, unless Aeron's own properties or its channel say what its window is.
-     * Only for a driver that runs on one thread.
+     * Gives each publication a {@link TailProbe}. Gives each received stream a {@link StreamWindow}, unless Aeron's own
+     * properties or its channel say what its window is. Only for a driver that runs on one thread.
      *
      * @return the same context.
      */
     MediaDriver.Context followRoundTrips(final MediaDriver.Context context)
     {
+        probes.applyTo(context);
         if (null != System.getProperty(Configuration.INITIAL_WINDOW_LENGTH_PROP_NAME) ||
             null != System.getProperty(Configuration.CONGESTION_CONTROL_STRATEGY_SUPPLIER_PROP_NAME))
         {
@@ -205,6 +212,13 @@ public final class DriverSockets
     StreamWindow farStream(final int sessionId, final int streamId)
     {
         return farStreams.isEmpty() ? null : farStreams.get(keyOf(sessionId, streamId));
+    }
+
+    /** The round trip to a far host; 0 for a near one, or if no stream comes from it. */
+    long farRoundTripNs(final InetAddress host)
+    {
+        final StreamWindow stream = lastMeasured.get(host);
+        return null == stream ? 0 : stream.roundTripNs;
     }
 
     /** Takes the invoker of the driver, which was launched with threading mode {@code INVOKER}. Returns this. */
@@ -321,12 +335,18 @@ public final class DriverSockets
         }
     }
 
-    /** Shortens the next sleep, because the driver will have work that no datagram announces. */
+    /** Shortens the next sleep as far as possible, because the driver will have work that no datagram announces. */
     void comeBackSoon()
+    {
+        comeBackIn(0);
+    }
+
+    /** As {@link #comeBackSoon()}, for work that is due after so many nanoseconds. */
+    void comeBackIn(final long ns)
     {
         if (null != sleeper)
         {
-            sleeper.shortenNextSleep();
+            sleeper.limitNextSleep(ns);
         }
     }
 

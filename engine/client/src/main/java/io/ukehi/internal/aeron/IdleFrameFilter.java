@@ -15,6 +15,9 @@ final class IdleFrameFilter
     static final int FREE_COUNT = 5;
     static final long INTERVAL_NS = 1_000_000_000L;
 
+    /** Frames that follow one another more closely may all be lost in one outage, so they count as one. */
+    private static final long SPACING_NS = 50_000_000L;
+
     private static final class Frame
     {
         private long position;
@@ -50,8 +53,11 @@ final class IdleFrameFilter
         {
             return true;
         }
-        last.count = Math.min(last.count + 1, FREE_COUNT);
-        last.sentNs = nowNs;
+        if (0 == last.count || nowNs - last.sentNs >= SPACING_NS)
+        {
+            last.count = Math.min(last.count + 1, FREE_COUNT);
+            last.sentNs = nowNs;
+        }
         return false;
     }
 

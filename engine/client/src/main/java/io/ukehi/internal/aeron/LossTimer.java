@@ -1,17 +1,23 @@
 package io.ukehi.internal.aeron;
 
+import io.aeron.driver.Configuration;
 import io.aeron.driver.FeedbackDelayGenerator;
 import io.aeron.driver.MediaDriver;
 
 /**
  * Tells when a driver waits to ask for a lost datagram. Aeron does not count that as work, so its thread would sleep
- * through it. But Aeron asks this class for the delay each time it starts the timer. The delays are Aeron's own.
+ * through it. But Aeron asks this class for the delay each time it starts the timer.
+ * <p>
+ * Unless a user has set Aeron's delays, the driver asks at once, because even Aeron's microsecond would cost a sleep.
+ * It asks again after half a millisecond, since the sender ignores earlier repetitions.
  * <p>
  * Owned by the driver's thread.
  */
 final class LossTimer implements FeedbackDelayGenerator
 {
     private final MediaDriver.Context context;
+    private final boolean isSet = null != System.getProperty(Configuration.NAK_UNICAST_DELAY_PROP_NAME) ||
+        null != System.getProperty(Configuration.NAK_UNICAST_RETRY_DELAY_RATIO_PROP_NAME);
     private boolean isRunning;
     private boolean hasExpired;
     /** The latest deadline of all streams. */
@@ -26,7 +32,7 @@ final class LossTimer implements FeedbackDelayGenerator
     @Override
     public long generateDelayNs()
     {
-        return start(context.nakUnicastDelayNs());
+        return start(isSet ? context.nakUnicastDelayNs() : 0);
     }
 
     /** The gap is still there. */
@@ -34,7 +40,8 @@ final class LossTimer implements FeedbackDelayGenerator
     public long retryDelayNs()
     {
         hasExpired = true;
-        return start(context.nakUnicastDelayNs() * context.nakUnicastRetryDelayRatio());
+        return start(
+            isSet ? context.nakUnicastDelayNs() * context.nakUnicastRetryDelayRatio() : TailProbe.NEAR_DELAY_NS / 2);
     }
 
     private long start(final long delayNs)

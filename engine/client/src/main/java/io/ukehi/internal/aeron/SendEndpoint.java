@@ -2,15 +2,20 @@ package io.ukehi.internal.aeron;
 
 import io.aeron.driver.DriverConductorProxy;
 import io.aeron.driver.MediaDriver;
+import io.aeron.driver.NetworkPublication;
 import io.aeron.driver.media.SendChannelEndpoint;
 import io.aeron.driver.media.UdpChannel;
+import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
+import io.aeron.protocol.NakFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.NotYetConnectedException;
+import org.agrona.BitUtil;
 import org.agrona.concurrent.CachedNanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
@@ -32,7 +37,7 @@ final class SendEndpoint extends SendChannelEndpoint
     private final DriverSockets sockets;
     private final CachedNanoClock clock;
     private final ReadPace pace;
-    private final DataHeaderFlyweight heartbeat = new DataHeaderFlyweight();
+    private final DataHeaderFlyweight frame = new DataHeaderFlyweight();
     /** Null if each datagram takes a system call of its own. */
     private GatheringSocket gathering;
     /** Null with security off. */
@@ -89,14 +94,36 @@ final class SendEndpoint extends SendChannelEndpoint
             0 == buffer.getInt(buffer.position() + HeaderFlyweight.FRAME_LENGTH_FIELD_OFFSET);
         if (!isHeartbeat)
         {
-            return write(buffer);
+            final int begin = buffer.position();
+            final int written = write(buffer);
+            countRoutine(buffer, begin, begin + written);
+            return written;
         }
         final int length = isLeftOut(buffer) ? DataHeaderFlyweight.HEADER_LENGTH : write(buffer);
         sockets.onIdleWork(length);
         return length;
     }
 
-    private int write(final ByteBuffer buffer)
+    /** Routine messages are short, and an idle stream sends nothing before them. */
+    private void countRoutine(final ByteBuffer buffer, final int begin, final int end)
+    {
+        int at = begin;
+        while (end - begin < GatheringSocket.MIN_LENGTH && end - at > DataHeaderFlyweight.HEADER_LENGTH)
+        {
+            frame.wrap(buffer, at, DataHeaderFlyweight.HEADER_LENGTH);
+            final int length = BitUtil.align(frame.frameLength(), FrameDescriptor.FRAME_ALIGNMENT);
+            if (AsyncPublication.ROUTINE != frame.reservedValue() ||
+                HeaderFlyweight.HDR_TYPE_DATA != frame.headerType() || length <= 0)
+            {
+                return;
+            }
+            sockets.probes.onRoutine(frame.sessionId(), frame.streamId(), length);
+            at += length;
+        }
+    }
+
+    /** Sends a datagram. Returns its length, or 0 if the socket has not taken it. */
+    int write(final ByteBuffer buffer)
     {
         final int length =
             null == sealed ? toSocket(buffer) : sealed.send(buffer, connectAddress, gathering, clock.nanoTime());
@@ -117,13 +144,41 @@ final class SendEndpoint extends SendChannelEndpoint
     /** Whether a publication's heartbeat, a frame without a length, need not be sent. */
     private boolean isLeftOut(final ByteBuffer buffer)
     {
-        heartbeat.wrap(buffer, buffer.position(), DataHeaderFlyweight.HEADER_LENGTH);
+        frame.wrap(buffer, buffer.position(), DataHeaderFlyweight.HEADER_LENGTH);
         return sockets.onHeartbeat(
-            heartbeat.sessionId(),
-            heartbeat.streamId(),
-            (long)heartbeat.termId() << Integer.SIZE | heartbeat.termOffset() & 0xFFFF_FFFFL,
-            heartbeat.flags(),
+            frame.sessionId(),
+            frame.streamId(),
+            (long)frame.termId() << Integer.SIZE | frame.termOffset() & 0xFFFF_FFFFL,
+            frame.flags(),
             clock.nanoTime());
+    }
+
+    /** The host to which this socket sends; null if that is unknown. */
+    InetAddress host()
+    {
+        return null == connectAddress ? null : connectAddress.getAddress();
+    }
+
+    @Override
+    public void registerForSend(final NetworkPublication publication)
+    {
+        super.registerForSend(publication);
+        sockets.probes.add(publication.sessionId(), publication.streamId(), this);
+    }
+
+    @Override
+    public void unregisterForSend(final NetworkPublication publication)
+    {
+        super.unregisterForSend(publication);
+        sockets.probes.remove(publication.sessionId(), publication.streamId());
+    }
+
+    @Override
+    public void onNakMessage(
+        final NakFlyweight message, final UnsafeBuffer buffer, final int length, final InetSocketAddress from)
+    {
+        sockets.probes.onRequest(message, clock.nanoTime());
+        super.onNakMessage(message, buffer, length, from);
     }
 
     @Override

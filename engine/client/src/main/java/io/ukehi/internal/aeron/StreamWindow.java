@@ -2,6 +2,7 @@ package io.ukehi.internal.aeron;
 
 import io.aeron.driver.CongestionControl;
 import io.aeron.driver.media.ImageConnection;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 
@@ -20,6 +21,8 @@ import java.util.concurrent.TimeUnit;
  *   <li>lets the driver <b>ask once</b> in a round trip for a long gap. Aeron asks every 10 ms, and gets all copies.
  *   </li>
  * </ul>
+ * Near and far streams {@linkplain StatusRepeat repeat} a status message that seems to be lost.
+ * <p>
  * Round trips are measured with Aeron's own frames, which every sender answers, and only while data flow. The shortest
  * of the last samples counts, because a pause or a queue says nothing about the distance.
  * <p>
@@ -49,12 +52,17 @@ public final class StreamWindow implements CongestionControl
 
     /** Where the sender gets requests; null before the first status message to a far one. */
     ImageConnection[] sender;
+    /** 0 for a near stream. */
+    long roundTripNs;
     private final DriverSockets sockets;
+    private final StatusRepeat repeat;
     private final long key;
     private final int nearLength;
     private final int maxLength;
     private final int mtuLength;
     private int socketLength;
+    /** The sender's host; null before the first sample of the round trip. */
+    private InetAddress host;
 
     private final long[] samplesNs = new long[SAMPLES];
     private long sampleCount;
@@ -62,8 +70,6 @@ public final class StreamWindow implements CongestionControl
     private long measuredPosition = -1;
     private long receivedPosition;
     private long lastSampleNs;
-    /** 0 for a near stream. */
-    private long roundTripNs;
 
     private int length;
     /** The window in the last status message, which is shorter while steps are due. */
@@ -91,6 +97,7 @@ public final class StreamWindow implements CongestionControl
     {
         this.sockets = sockets;
         this.key = key;
+        repeat = new StatusRepeat(termLength, mtuLength);
         this.mtuLength = mtuLength;
         maxLength = Math.min(MAX_LENGTH, termLength / 2);
         this.nearLength = Math.min(nearLength, maxLength);
@@ -122,6 +129,8 @@ public final class StreamWindow implements CongestionControl
     @Override
     public void onRttMeasurement(final long nowNs, final long rttNs, final InetSocketAddress source)
     {
+        host = null == host && null != source ? source.getAddress() : host;
+        sockets.lastMeasured.put(host, this);
         samplesNs[(int)(sampleCount++ % SAMPLES)] = rttNs;
         lastSampleNs = rttNs;
         // The first sample comes from a start, when everything is slow.
@@ -132,7 +141,7 @@ public final class StreamWindow implements CongestionControl
         }
         if (shortestNs < FAR_NS)
         {
-            close();
+            becomeNear();
             return;
         }
         if (0 == roundTripNs)
@@ -156,9 +165,10 @@ public final class StreamWindow implements CongestionControl
         final boolean lossOccurred)
     {
         receivedPosition = hwmPosition;
+        final boolean isRepeated = isRepeated(toldPosition + toldLength, nowNs);
         if (0 == roundTripNs)
         {
-            return CongestionControl.packOutcome(nearLength, false);
+            return CongestionControl.packOutcome(nearLength, isRepeated);
         }
         if (readPosition - roundPosition >= length)
         {
@@ -167,12 +177,27 @@ public final class StreamWindow implements CongestionControl
         final long limit = toldPosition + toldLength;
         final long step = step(readPosition + length - limit, nowNs);
         // Aeron would move the last window as a whole after a quarter of it.
-        final boolean isDue = step > 0 || readPosition - toldPosition > CongestionControl.threshold(toldLength);
+        final boolean isDue =
+            isRepeated || step > 0 || readPosition - toldPosition > CongestionControl.threshold(toldLength);
         if (isDue)
         {
             toldLength = (int)Math.max(nearLength, limit + step - readPosition);
         }
         return CongestionControl.packOutcome(toldLength, isDue);
+    }
+
+    private boolean isRepeated(final long limit, final long nowNs)
+    {
+        final long untilNs = repeat.untilNs(limit, receivedPosition, roundTripNs, nowNs);
+        if (untilNs <= 0)
+        {
+            repeat.onRepeated(nowNs);
+        }
+        else if (StatusRepeat.NEVER != untilNs)
+        {
+            sockets.comeBackIn(untilNs);
+        }
+        return untilNs <= 0;
     }
 
     /** How much of its room the sender gets now. The steps are a little faster than one window in a round trip. */
@@ -273,9 +298,14 @@ public final class StreamWindow implements CongestionControl
         return maxLength;
     }
 
-    /** The stream has ended, or is near. */
     @Override
     public void close()
+    {
+        sockets.lastMeasured.remove(host, this);
+        becomeNear();
+    }
+
+    private void becomeNear()
     {
         if (this == sockets.farStreams.get(key))
         {

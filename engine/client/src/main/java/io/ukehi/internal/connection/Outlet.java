@@ -1,5 +1,7 @@
 package io.ukehi.internal.connection;
 
+import io.ukehi.codecs.client.KeepAliveDecoder;
+import io.ukehi.codecs.client.MessageHeaderDecoder;
 import org.agrona.DirectBuffer;
 
 /**
@@ -17,6 +19,13 @@ public interface Outlet extends AutoCloseable
 
     /** The message can never be sent: the outlet was refused, or it has ended. */
     int LOST = -1;
+
+    /** Whether a message between a client and a member only shows that its sender is alive. */
+    static boolean isKeepAlive(final DirectBuffer buffer, final int offset, final int length)
+    {
+        return length >= MessageHeaderDecoder.ENCODED_LENGTH && KeepAliveDecoder.TEMPLATE_ID == buffer.getShort(
+            offset + MessageHeaderDecoder.templateIdEncodingOffset(), MessageHeaderDecoder.BYTE_ORDER);
+    }
 
     boolean isTo(String channel, int streamId);
 

@@ -20,7 +20,7 @@ public final class Sleeper implements AutoCloseable
     private volatile boolean isAsleep;
     private volatile boolean isWoken;
     private boolean hasLooked;
-    private boolean isShort;
+    private long limitNs = Long.MAX_VALUE;
 
     public Sleeper()
     {
@@ -79,7 +79,7 @@ public final class Sleeper implements AutoCloseable
     {
         isAsleep = true;
         select(sleepMs(ns));
-        isShort = false;
+        limitNs = Long.MAX_VALUE;
         isAsleep = false;
         isWoken = false;
         hasLooked = true;
@@ -88,14 +88,13 @@ public final class Sleeper implements AutoCloseable
     /** How long {@link #sleep} would sleep now if nothing came. */
     public long sleepMs(final long ns)
     {
-        final long ms = isWoken ? 0 : (ns + NS_PER_MS - 1) / NS_PER_MS;
-        return isShort ? Math.min(ms, 1) : ms;
+        return isWoken ? 0 : Math.ceilDiv(Math.min(ns, limitNs), NS_PER_MS);
     }
 
-    /** The sleeping thread calls this to limit its next sleep to a millisecond. */
-    public void shortenNextSleep()
+    /** The sleeping thread calls this to limit its next sleep, which still lasts for a millisecond. */
+    public void limitNextSleep(final long ns)
     {
-        isShort = true;
+        limitNs = Math.clamp(ns, 1, limitNs);
     }
 
     private void select(final long ms)

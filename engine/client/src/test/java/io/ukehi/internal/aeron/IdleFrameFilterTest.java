@@ -39,6 +39,18 @@ class IdleFrameFilterTest
     }
 
     @Test
+    void shouldNotCountQuickRepetitionsThatOneOutageCanLose()
+    {
+        for (int i = 0; i < 2 * IdleFrameFilter.FREE_COUNT; i++)
+        {
+            assertFalse(isLeftOut(1, 64, 0));
+            nowNs += STEP_NS / 100;
+        }
+        nowNs += STEP_NS;
+        assertEquals(IdleFrameFilter.FREE_COUNT - 1, sentOf(IdleFrameFilter.FREE_COUNT));
+    }
+
+    @Test
     void shouldSendWhatIsNew()
     {
         sentOf(100);
@@ -61,6 +73,7 @@ class IdleFrameFilterTest
             for (int position = 0; position < windowLength / 4; position += 64)
             {
                 sent += sockets.onStatusMessage(1, STREAM, position, windowLength, 0, nowNs) ? 0 : 1;
+                nowNs += IdleFrameFilter.INTERVAL_NS / 20;
             }
             assertEquals(IdleFrameFilter.FREE_COUNT, sent);
             assertFalse(sockets.onStatusMessage(1, STREAM, windowLength / 4, windowLength, 0, nowNs));

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Random;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.status.AtomicCounter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -302,8 +303,119 @@ class NetworkPathTest
             count += repeated().size();
             nowNs += MS;
         }
-        // Aeron repeats the same datagram every 10 ms at most.
-        assertTrue(count >= 3, "repetitions: " + count);
+        // Aeron alone repeats a datagram every 10 ms.
+        assertTrue(count >= 5 && count <= 8, "repetitions: " + count);
+    }
+
+    /** Both sides sleep for as long as they ask, over a link that loses nothing more. Returns the milliseconds. */
+    private long deliveryMs() throws IOException
+    {
+        final long startNs = nowNs;
+        while (true)
+        {
+            long sleepMs = 0;
+            for (int i = 0; i < 3; i++)
+            {
+                sleepMs = sender.run();
+                relay.forward();
+                receiver.run();
+                poll();
+                sleepMs = Math.min(sleepMs, receiver.run());
+                relay.forward();
+            }
+            if (inFlight.isEmpty())
+            {
+                return (nowNs - startNs) / MS;
+            }
+            nowNs += sleepMs * MS;
+        }
+    }
+
+    private void loseTheLastDatagram(final int length) throws IOException
+    {
+        assertTrue(offer(length) || offer(length), "the second offer begins a term buffer");
+        sender.run();
+        final List<byte[]> sent = relay.take();
+        relay.deliver(sent.subList(0, sent.size() - 1));
+    }
+
+    @Test
+    void shouldRepairTheLossOfTheLastDatagramSoon() throws IOException
+    {
+        launch(true, true);
+        connect(relay.port(), MTU);
+        loseTheLastDatagram(64);
+        assertEquals(4, deliveryMs(), 1, "the first loss");
+        // The datagrams end anywhere in a term buffer.
+        while (publication.position() < 3 * TERM_LENGTH)
+        {
+            loseTheLastDatagram(nextLength());
+            assertEquals(1, deliveryMs(), 1, "at " + publication.position());
+        }
+        assertEquals(0, receiver.driver.context().systemCounters().get(SystemCounterDescriptor.INVALID_PACKETS).get());
+    }
+
+    @Test
+    void shouldSendNoProbeAfterARoutineMessage() throws IOException
+    {
+        loseTheFirstOfTwoDatagrams();
+        deliveryMs();
+        for (int i = 0; i < 3; i++)
+        {
+            nowNs += 20 * MS;
+            sender.run();
+        }
+        relay.take();
+        assertTrue(publication.offer(new UnsafeBuffer(new byte[40]), 0, 40, (term, at, length) ->
+            AsyncPublication.ROUTINE) > 0);
+        assertEquals(LONG_SLEEP_MS, sender.run());
+        nowNs += LONG_SLEEP_MS * MS;
+        sender.run();
+        assertEquals(1, relay.take().size());
+    }
+
+    @Test
+    void shouldRepeatNoStatusMessageOfASlowStreamWithoutLoss() throws IOException
+    {
+        launch(true, true);
+        connect(relay.port(), MTU);
+        final AtomicCounter sent =
+            receiver.driver.context().systemCounters().get(SystemCounterDescriptor.STATUS_MESSAGES_SENT);
+        final long before = sent.get();
+        // Three windows, each of which has four status messages.
+        while (publication.position() < 3 * 128 * 1024)
+        {
+            assertTrue(offer(1000));
+            deliveryMs();
+            nowNs += 2 * MS;
+            receiver.run();
+        }
+        assertEquals(12, sent.get() - before, 2);
+    }
+
+    @Test
+    void shouldRepeatALostStatusMessageSoon() throws IOException
+    {
+        launch(true, true);
+        connect(relay.port(), MTU);
+        for (int round = 0; round < 5; round++)
+        {
+            relay.isLosingAnswers = true;
+            // That is more than the receiver's window.
+            for (int i = 0; i < 150; i++)
+            {
+                assertTrue(offer(1000) || offer(1000));
+                sender.run();
+                relay.forward();
+                receiver.run();
+            }
+            poll();
+            receiver.run();
+            relay.forward();
+            relay.isLosingAnswers = false;
+            assertTrue(inFlight.size() > 10, "the sender waits");
+            assertEquals(1, deliveryMs(), 1, "round " + round);
+        }
     }
 
     /** An idle sender has few heartbeats left, and Aeron alone asks for a SETUP once a second. */

@@ -16,6 +16,8 @@ final class Relay implements AutoCloseable
     private final DatagramChannel channel = DatagramChannel.open();
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(UdpOffload.MAX_LENGTH);
     private SocketAddress publisher;
+    /** Whether the link loses the subscriber's datagrams. */
+    boolean isLosingAnswers;
 
     Relay(final int subscriberPort) throws IOException
     {
@@ -38,7 +40,10 @@ final class Relay implements AutoCloseable
         {
             if (subscriber.equals(from))
             {
-                channel.send(buffer.flip(), publisher);
+                if (!isLosingAnswers)
+                {
+                    channel.send(buffer.flip(), publisher);
+                }
             }
             else
             {

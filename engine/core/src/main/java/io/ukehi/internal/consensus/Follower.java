@@ -48,6 +48,8 @@ final class Follower
     private boolean hasDeferred;
     private long ackedIndex;
     private boolean isAckDue;
+    /** Whether the acknowledgement that is due only answers a heartbeat for which nobody waits. */
+    private boolean isHeartbeatRoutine;
     /**
      * About how many bytes of the leader's window wait for an acknowledgement. A short append counts for its slot in
      * the window.
@@ -117,6 +119,7 @@ final class Follower
     {
         follow();
         heartbeatSequence = Math.max(heartbeatSequence, message.sequence);
+        isHeartbeatRoutine = message.isRoutine && !isAckDue;
         isAckDue = true;
         commitTo(message.commitIndex);
         if (hasDeferred && !isDeferring)
@@ -391,10 +394,12 @@ final class Follower
         ack.sequence = acceptedSequence;
         ack.heartbeatSequence = heartbeatSequence;
         ack.matchIndex = index;
+        ack.isRoutine = isHeartbeatRoutine && index == ackedIndex && 0 == unackedBytes;
         if (state.sender.send(ack))
         {
             ackedIndex = index;
             isAckDue = false;
+            isHeartbeatRoutine = false;
             unackedBytes = 0;
             return 1;
         }

@@ -197,7 +197,7 @@ final class Introductions
         {
             peer.isTold = true;
             peer.toldNs = state.nowNs();
-            introduce(peer.id);
+            introduce(peer.id, false);
         }
     }
 
@@ -226,19 +226,21 @@ final class Introductions
     {
         for (int i = 0; i < state.membership.peerCount(); i++)
         {
-            introduce(state.membership.peer(i));
+            introduce(state.membership.peer(i), false);
         }
     }
 
     /**
      * Sends an introduction.
      *
-     * @param toId member id of the receiver; negative for another node that uses the id.
+     * @param toId       member id of the receiver; negative for another node that uses the id.
+     * @param isPeriodic whether it is sent only because its time has come.
      * @return false if it was not sent.
      */
-    boolean introduce(final int toId)
+    boolean introduce(final int toId, final boolean isPeriodic)
     {
         final Peer peer = state.peers.of(Math.abs(toId));
+        own.isRoutine = isPeriodic;
         own.identity = state.identity();
         runIds.stamp(peer, own);
         own.logId = state.config.logId;

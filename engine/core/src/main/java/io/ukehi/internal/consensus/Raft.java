@@ -501,7 +501,7 @@ public final class Raft implements PeerHandler
      */
     public boolean introduce(final int toId)
     {
-        final boolean isSent = introductions.introduce(toId);
+        final boolean isSent = introductions.introduce(toId, true);
         digests.tell(toId);
         return isSent;
     }

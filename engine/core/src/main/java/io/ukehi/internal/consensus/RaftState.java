@@ -193,6 +193,7 @@ final class RaftState
         message.peerId = toId;
         message.term = term;
         message.length = 0;
+        message.isRoutine = false;
         return message;
     }
 

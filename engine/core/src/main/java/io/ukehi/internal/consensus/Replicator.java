@@ -56,6 +56,8 @@ final class Replicator
     long heartbeatSequence;
     /** Highest one that it has answered without doubt. A peer in doubt may have forgotten a later leader. */
     long confirmedRound;
+    /** The commit index in the last heartbeat. */
+    private long toldCommitIndex;
     private long inflightHead;
     private long inflightTail;
     private long inflightBytes;
@@ -239,11 +241,14 @@ final class Replicator
             matchIndex == state.log.lastIndex();
     }
 
-    void sendHeartbeat(final long round)
+    /** @param isPeriodic whether the heartbeat is sent only because its time has come. */
+    void sendHeartbeat(final long round, final boolean isPeriodic)
     {
         final Message heartbeat = state.message(Message.Type.HEARTBEAT, peerId);
         heartbeat.sequence = round;
         heartbeat.commitIndex = state.commitIndex();
+        heartbeat.isRoutine = isPeriodic && isAtRest(round - 1) && toldCommitIndex == state.commitIndex();
+        toldCommitIndex = state.commitIndex();
         state.sender.send(heartbeat);
     }
 

@@ -87,7 +87,7 @@ final class Replicators
     {
         if (state.nowNs() - heartbeatDueNs >= 0)
         {
-            sendHeartbeats(mayRest);
+            sendRound(mayRest, true);
         }
         else if (isCommitUntold && state.nowNs() - commitDueNs >= 0)
         {
@@ -103,6 +103,11 @@ final class Replicators
      */
     long sendHeartbeats(final boolean mayRest)
     {
+        return sendRound(mayRest, false);
+    }
+
+    private long sendRound(final boolean mayRest, final boolean isPeriodic)
+    {
         boolean isAtRest = mayRest;
         for (final Replicator replicator : replicators)
         {
@@ -112,15 +117,15 @@ final class Replicators
         heartbeatRound++;
         isCommitUntold = false;
         sentNs[(int)heartbeatRound & REMEMBERED - 1] = state.nowNs();
-        repeatHeartbeats();
+        repeatHeartbeats(isPeriodic);
         return heartbeatRound;
     }
 
-    private void repeatHeartbeats()
+    private void repeatHeartbeats(final boolean isPeriodic)
     {
         for (final Replicator replicator : replicators)
         {
-            replicator.sendHeartbeat(heartbeatRound);
+            replicator.sendHeartbeat(heartbeatRound, isPeriodic);
         }
     }
 
@@ -133,7 +138,7 @@ final class Replicators
         }
         else
         {
-            repeatHeartbeats();
+            repeatHeartbeats(false);
         }
     }
 

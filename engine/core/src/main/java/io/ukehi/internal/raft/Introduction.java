@@ -83,6 +83,8 @@ public final class Introduction
     public boolean isLogShort;
     /** Whether two nodes use the receiver's member id. Then the address is that of the other one. */
     public boolean isClaimed;
+    /** Whether nobody waits for this introduction. Only the sender's transport acts on that. */
+    public boolean isRoutine;
     /** The sender's address: {@code HOST:PORT} in ASCII, not checked. */
     public final UnsafeBuffer address = new UnsafeBuffer(0, 0);
 

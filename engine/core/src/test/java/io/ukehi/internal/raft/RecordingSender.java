@@ -1,7 +1,9 @@
 package io.ukehi.internal.raft;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 
 /** Keeps what a node says, as values; or hands it on; or says that there is no room. */
@@ -13,6 +15,7 @@ public final class RecordingSender implements PeerSender
     private final Predicate<PeerMessage> network;
     private final List<PeerMessage> sent = new ArrayList<>();
     private final List<String> snapshots = new ArrayList<>();
+    private final Map<Integer, Boolean> routineByPeer = new HashMap<>();
     private boolean isBackPressured;
 
     /** Keeps everything. */
@@ -74,6 +77,12 @@ public final class RecordingSender implements PeerSender
         return sent(type).getLast();
     }
 
+    /** Whether the last heartbeat or acknowledgement to a peer was routine. */
+    public boolean wasRoutine(final int peerId)
+    {
+        return routineByPeer.get(peerId);
+    }
+
     /** Messages about snapshots, one line for each; they are not part of {@link #sent()}. */
     public List<String> snapshots()
     {
@@ -86,6 +95,10 @@ public final class RecordingSender implements PeerSender
         if (isBackPressured)
         {
             return false;
+        }
+        if (Message.Type.HEARTBEAT == message.type || Message.Type.ACK == message.type)
+        {
+            routineByPeer.put(message.peerId, message.isRoutine);
         }
         final String to = " to " + message.peerId;
         return switch (message.type)

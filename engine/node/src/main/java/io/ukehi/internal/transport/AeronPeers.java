@@ -264,7 +264,7 @@ public final class AeronPeers implements PeerLink, AutoCloseable
             return false;
         }
         return peer.stream(lane).offer(
-            header, headerOffset, headerLength, body, bodyOffset, bodyLength);
+            header, headerOffset, headerLength, body, bodyOffset, bodyLength, Lane.ROUTINE == lane);
     }
 
     @Override

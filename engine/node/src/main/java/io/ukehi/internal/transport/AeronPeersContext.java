@@ -62,7 +62,7 @@ public record AeronPeersContext(PeerEndpoint endpoint, int streamGroup, int bulk
     {
         return GroupStreams.of(streamGroup, switch (lane)
         {
-            case CONTROL -> CONTROL_STREAM_ID;
+            case CONTROL, ROUTINE -> CONTROL_STREAM_ID;
             case BULK -> BULK_STREAM_ID;
             case SNAPSHOT -> SNAPSHOT_STREAM_ID;
         });
@@ -72,7 +72,7 @@ public record AeronPeersContext(PeerEndpoint endpoint, int streamGroup, int bulk
     {
         return switch (lane)
         {
-            case CONTROL -> CONTROL_ASSEMBLY_LENGTH;
+            case CONTROL, ROUTINE -> CONTROL_ASSEMBLY_LENGTH;
             case BULK -> BULK_ASSEMBLY_LENGTH;
             case SNAPSHOT -> SNAPSHOT_ASSEMBLY_LENGTH;
         };

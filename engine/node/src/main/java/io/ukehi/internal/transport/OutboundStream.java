@@ -72,7 +72,8 @@ final class OutboundStream implements AutoCloseable
         final int headerLength,
         final DirectBuffer body,
         final int bodyOffset,
-        final int bodyLength)
+        final int bodyLength,
+        final boolean isRoutine)
     {
         if (null == publication || !publication.isReady())
         {
@@ -84,7 +85,7 @@ final class OutboundStream implements AutoCloseable
             return false;
         }
         return Outlet.SENT == publication.offer(
-            header, headerOffset, headerLength, body, bodyOffset, bodyLength);
+            header, headerOffset, headerLength, body, bodyOffset, bodyLength, isRoutine);
     }
 
     private void onTooLong(final int length)

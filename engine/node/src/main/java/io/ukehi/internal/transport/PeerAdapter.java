@@ -21,6 +21,7 @@ import io.ukehi.codecs.peer.SnapshotStatusDecoder;
 import io.ukehi.codecs.peer.TimeoutNowDecoder;
 import io.ukehi.codecs.peer.VoteReplyDecoder;
 import io.ukehi.codecs.peer.VoteRequestDecoder;
+import io.ukehi.internal.aeron.AsyncPublication;
 import io.ukehi.internal.aeron.DropReason;
 import io.ukehi.internal.aeron.Envelope;
 import io.ukehi.internal.assertion.Invariant;
@@ -128,8 +129,9 @@ public final class PeerAdapter implements FragmentHandler
 
     /** Receives complete messages, after their fragments were assembled. */
     @Override
-    public void onFragment(final DirectBuffer buffer, final int offset, final int length, final Header ignored)
+    public void onFragment(final DirectBuffer buffer, final int offset, final int length, final Header header)
     {
+        message.isRoutine = null != header && AsyncPublication.isRoutine(header);
         onMessage(buffer, offset, length);
     }
 

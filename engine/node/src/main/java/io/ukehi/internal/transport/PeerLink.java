@@ -14,6 +14,9 @@ public interface PeerLink
         /** Votes, acknowledgements, heartbeats: short messages that must not wait. */
         CONTROL,
 
+        /** Control messages for which nobody waits, such as those of an idle cluster. They share the same way. */
+        ROUTINE,
+
         /** Entries: a catch-up delays no control message. */
         BULK,
 

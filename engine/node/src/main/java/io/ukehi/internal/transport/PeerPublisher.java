@@ -99,6 +99,7 @@ public final class PeerPublisher implements PeerSender
         {
             case APPEND, REPAIR_REPLY -> PeerLink.Lane.BULK;
             case SNAPSHOT_OFFER, SNAPSHOT_CHUNK -> PeerLink.Lane.SNAPSHOT;
+            case HEARTBEAT, ACK -> message.isRoutine ? PeerLink.Lane.ROUTINE : PeerLink.Lane.CONTROL;
             default -> PeerLink.Lane.CONTROL;
         };
         final int blockLength = encode(message);
@@ -281,7 +282,8 @@ public final class PeerPublisher implements PeerSender
             .isOccupied(flag(of.isOccupied));
         final int length = HEADER_LENGTH + IntroductionEncoder.BLOCK_LENGTH;
         seal.seal(buffer, 0, length, of.address, 0, addressLength);
-        return link.offer(toId, PeerLink.Lane.CONTROL, buffer, 0, length, of.address, 0, addressLength);
+        final PeerLink.Lane lane = of.isRoutine ? PeerLink.Lane.ROUTINE : PeerLink.Lane.CONTROL;
+        return link.offer(toId, lane, buffer, 0, length, of.address, 0, addressLength);
     }
 
     /**

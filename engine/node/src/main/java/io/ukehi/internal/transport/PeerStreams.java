@@ -60,7 +60,7 @@ final class PeerStreams implements AutoCloseable
         {
             return elsewhere.stream(lane);
         }
-        return PeerLink.Lane.CONTROL == lane ? control : bulk;
+        return PeerLink.Lane.CONTROL == lane || PeerLink.Lane.ROUTINE == lane ? control : bulk;
     }
 
     /** Whether the streams for control messages and entries are connected. */
