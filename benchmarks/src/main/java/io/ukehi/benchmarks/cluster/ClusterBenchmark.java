@@ -1,6 +1,7 @@
 package io.ukehi.benchmarks.cluster;
 
 import io.ukehi.benchmarks.recovery.RecoveryBenchmark;
+import io.ukehi.benchmarks.wallet.WalletBenchmark;
 import io.ukehi.internal.cli.load.LoadGenerator;
 import io.ukehi.internal.cli.load.LoadObserver;
 import io.ukehi.internal.cli.load.LoadResult;
@@ -11,6 +12,7 @@ import io.ukehi.internal.timing.Stage;
 import io.ukehi.log.Durability;
 import io.ukehi.node.LaunchException;
 import io.ukehi.node.NodeContext;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,7 +35,7 @@ import picocli.CommandLine.Spec;
     description = "Measures whole clusters on this machine: latency and rate of Ukehi and of others, side by side.",
     subcommands = {
         HostMember.class, HostLoad.class, OnceCosts.class, LedgerRates.class, CheckCosts.class,
-        RecoveryBenchmark.class},
+        RecoveryBenchmark.class, WalletBenchmark.class},
     mixinStandardHelpOptions = true,
     showDefaultValues = true)
 public final class ClusterBenchmark implements Callable<Integer>
@@ -74,6 +76,11 @@ public final class ClusterBenchmark implements Callable<Integer>
     @Option(names = "--rate", split = ",", defaultValue = "100000,300000",
         description = "Open loop: commands due each second. 0 for no open loop.")
     private List<Long> rates;
+
+    @Option(names = "--loss", split = ",", paramLabel = "PERCENT", defaultValue = "0",
+        description = "The share of all datagrams that the kernel drops, as in 0,0.1,1. The benchmark then runs in a " +
+            "network namespace of its own, and needs the programs unshare, ip and nft. It implies --drivers PER_NODE.")
+    private List<Double> losses;
 
     @Option(names = "--rounds", defaultValue = "5", description = "Every system is measured once in each round.")
     private int rounds;
@@ -177,6 +184,7 @@ public final class ClusterBenchmark implements Callable<Integer>
         System.exit(commandLine
             .setCaseInsensitiveEnumValuesAllowed(true)
             .registerConverter(Path.class, text -> Path.of(TypedText.pathWithoutVariable(text)))
+            .setExecutionStrategy(ClusterBenchmark::execute)
             .setExecutionExceptionHandler((exception, command, parsed) ->
             {
                 // Its message says what to do, for example about a port that another process uses.
@@ -190,9 +198,31 @@ public final class ClusterBenchmark implements Callable<Integer>
             .execute(args));
     }
 
+    /** A subcommand has options of its own, and would silently ignore those that stand before it. */
+    private static int execute(final CommandLine.ParseResult parsed)
+    {
+        if (parsed.hasSubcommand() && parsed.hasMatchedOption("--loss"))
+        {
+            throw new ParameterException(parsed.commandSpec().commandLine(),
+                "You cannot combine --loss with " + parsed.subcommand().commandSpec().name());
+        }
+        return new CommandLine.RunLast().execute(parsed);
+    }
+
     @Override
     public Integer call() throws Exception
     {
+        if (isLossy())
+        {
+            checkLosses();
+            if (!LossyNetwork.isEntered())
+            {
+                return LossyNetwork.enter(spec.commandLine().getParseResult().originalArgs());
+            }
+            LossyNetwork.open();
+            // Members that share one driver replicate without the probes that find a loss early.
+            layouts = isGiven("--drivers") ? layouts : List.of(ClusterSettings.Layout.PER_NODE);
+        }
         if (isCheck)
         {
             prepareCheck();
@@ -242,6 +272,34 @@ public final class ClusterBenchmark implements Callable<Integer>
             new Pictures(table, output).draw();
         }
         return !isCheck || new Check(table).run(System.out) ? 0 : 1;
+    }
+
+    private boolean isLossy()
+    {
+        return losses.stream().anyMatch(percent -> 0 != percent);
+    }
+
+    private void checkLosses()
+    {
+        if (!losses.stream().allMatch(percent -> 0 == percent || percent >= LossyNetwork.MIN_PERCENT && percent < 100))
+        {
+            throw new ParameterException(spec.commandLine(), "--loss must be 0, or from 0.0001 to below 100 percent");
+        }
+        for (final String option : List.of("--check", "--groups", "--failover", "--idle-share"))
+        {
+            if (isGiven(option))
+            {
+                throw new ParameterException(spec.commandLine(), "You cannot combine --loss with " + option);
+            }
+        }
+    }
+
+    private void lose(final double percent) throws IOException
+    {
+        if (isLossy())
+        {
+            LossyNetwork.lose(percent);
+        }
     }
 
     private void measureFloors() throws Exception
@@ -424,8 +482,10 @@ public final class ClusterBenchmark implements Callable<Integer>
             for (final Scenario scenario : scenarios(settings))
             {
                 final long term = cluster.term();
+                lose(scenario.lossPercent());
                 final StageTimes stages = isWithStages ? new StageTimes(settings.nodes()) : null;
                 final LoadResult result = measure(cluster, settings, scenario, warmUp(round), stages);
+                lose(0);
                 System.out.printf("round %d  %-20s %-52s p50 %9.1f us  p99 %9.1f us  %9.0f/s%n", round,
                     system.title(), scenario.title(), result.micros(50), result.micros(99), result.perSecond());
                 if (term != cluster.term())
@@ -470,12 +530,15 @@ public final class ClusterBenchmark implements Callable<Integer>
     {
         final List<Scenario> scenarios = new ArrayList<>();
         final DiskModel disk = settings.disk();
-        for (final int length : lengths)
+        for (final double loss : losses)
         {
-            outstanding.stream().filter(count -> count > 0).forEach(count ->
-                scenarios.add(new Scenario(settings.layout(), settings.durability(), disk, length, count, 0)));
-            rates.stream().filter(rate -> rate > 0).forEach(rate ->
-                scenarios.add(new Scenario(settings.layout(), settings.durability(), disk, length, 0, rate)));
+            for (final int length : lengths)
+            {
+                outstanding.stream().filter(count -> count > 0).forEach(count -> scenarios.add(
+                    new Scenario(settings.layout(), settings.durability(), disk, length, count, 0, loss)));
+                rates.stream().filter(rate -> rate > 0).forEach(rate -> scenarios.add(
+                    new Scenario(settings.layout(), settings.durability(), disk, length, 0, rate, loss)));
+            }
         }
         return scenarios;
     }

@@ -47,9 +47,7 @@ final class Pictures
             drawPercentiles(entry.getKey(), entry.getValue());
         }
         final Set<Scenario> groups = new LinkedHashSet<>();
-        table.results().keySet().forEach(scenario ->
-            groups.add(
-                new Scenario(scenario.layout(), scenario.durability(), scenario.disk(), scenario.length(), 0, 0)));
+        table.results().keySet().forEach(scenario -> groups.add(scenario.group()));
         for (final Scenario group : groups)
         {
             drawAgainst(group, "latency-against-rate", "99th percentile against the rate asked for",
@@ -93,8 +91,7 @@ final class Pictures
         final Map<String, List<double[]>> points = new LinkedHashMap<>();
         table.results().forEach((scenario, systems) ->
         {
-            if (isWanted.test(scenario) && scenario.layout() == group.layout() &&
-                scenario.durability() == group.durability() && scenario.length() == group.length())
+            if (isWanted.test(scenario) && group.equals(scenario.group()))
             {
                 systems.keySet().forEach(system -> points.computeIfAbsent(system, ignore -> new ArrayList<>()).add(
                     new double[]{

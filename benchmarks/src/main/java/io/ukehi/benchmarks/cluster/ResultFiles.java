@@ -65,7 +65,8 @@ final class ResultFiles
         final String disk = null == scenario.disk() ? "" : "-modelled-disk";
         final String load = scenario.perSecond() > 0 ?
             scenario.perSecond() + "-per-s" : scenario.outstanding() + "-outstanding";
-        return driver + "-" + synced + disk + "-" + scenario.length() + "B-" + load;
+        final String loss = scenario.lossPercent() > 0 ? "-" + scenario.loss() + "-percent-lost" : "";
+        return driver + "-" + synced + disk + loss + "-" + scenario.length() + "B-" + load;
     }
 
     private static String line(final Scenario scenario, final String system, final LoadResult run, final double floorUs)
@@ -76,12 +77,12 @@ final class ResultFiles
             "\"rate\":%d,\"p50Us\":%.1f,\"p99Us\":%.1f,\"p999Us\":%.1f,\"maxUs\":%.1f,\"perSecond\":%.0f," +
             "\"unanswered\":%d,\"bytesPerCommand\":%.2f,\"collections\":%d,\"cpuNsPerCommand\":%.0f," +
             "\"disk\":\"%s\",\"floorUs\":%.1f,\"writesPerSecond\":%.0f,\"flushesPerSecond\":%.0f," +
-            "\"stillShare\":%.4f,\"compilerShare\":%.4f,\"warmUpS\":%.1f}",
+            "\"stillShare\":%.4f,\"compilerShare\":%.4f,\"warmUpS\":%.1f,\"lossPercent\":%s}",
             system, scenario.layout(), scenario.durability(), scenario.length(), scenario.outstanding(),
             scenario.perSecond(), run.micros(50), run.micros(99), run.micros(99.9), run.micros(100), run.perSecond(),
             run.unanswered(), run.bytesPerCommand(), run.collections(),
             run.cpuNsPerCommand(), null == scenario.disk() ? "real" : scenario.disk().title(), floorUs,
             machine.writesPerSecond(), machine.flushesPerSecond(), machine.stillShare(), machine.compilerShare(),
-            machine.warmUpNs() / 1e9).replace(":NaN", ":null");
+            machine.warmUpNs() / 1e9, scenario.loss()).replace(":NaN", ":null");
     }
 }

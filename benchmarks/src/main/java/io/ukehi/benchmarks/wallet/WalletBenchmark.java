@@ -1,0 +1,168 @@
+package io.ukehi.benchmarks.wallet;
+
+import io.ukehi.internal.cli.common.SecondsConverter;
+import io.ukehi.internal.cli.common.StopSignal;
+import io.ukehi.internal.cli.trial.ScratchDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.function.IntToDoubleFunction;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
+import org.agrona.CloseHelper;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/**
+ * {@code ukehi bench wallet}: a service as the tutorial teaches it, with records, a key for each command, and a {@code
+ * TypedClient}. A machine's speed drifts, so the clusters of several releases run at once and take turns.
+ */
+@Command(
+    name = "wallet",
+    description = "Measures the tutorial's wallet on three processes, with a key for each transfer.",
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    showDefaultValues = true)
+public final class WalletBenchmark implements Callable<Integer>
+{
+    private static final long CLEAN_UP_MS = 120_000;
+
+    @Option(names = "--beside", paramLabel = "JAR",
+        description = "The jar ukehi-engine of another release, 0.4.0 or later, to compare with.")
+    private Path beside;
+
+    @Option(names = "--accounts", defaultValue = "1000000", description = "Number of accounts.")
+    private int accounts;
+
+    @Option(names = "--outstanding", split = ",", defaultValue = WalletLoad.MANY + ",1",
+        description = "Transfers in flight, 1 to " + WalletLoad.MANY + "; many give the highest rate.")
+    private List<Integer> outstanding;
+
+    @Option(names = "--rounds", defaultValue = "5", description = "Turns of each release.")
+    private int rounds;
+
+    @Option(names = "--seconds", paramLabel = "TIME", defaultValue = "5s", converter = SecondsConverter.class,
+        description = "Length of a turn.")
+    private int turnS;
+
+    @Option(names = "--warmup", paramLabel = "TIME", defaultValue = "45s", converter = SecondsConverter.class,
+        description = "Length of the turn before the first one that counts.")
+    private int warmUpS;
+
+    @Option(names = "--directory", defaultValue = "ukehi-data/wallet",
+        description = "A new or empty directory for the members' files. It is removed at the end.")
+    private Path directory;
+
+    @Option(names = "--jvm-option", paramLabel = "FLAG",
+        description = "A further flag for all four JVMs, such as that of a profiler. May be repeated.")
+    private List<String> flags = new ArrayList<>();
+
+    /** This release comes last. */
+    private final List<WalletCluster> clusters = new ArrayList<>();
+
+    @Override
+    public Integer call() throws IOException
+    {
+        check();
+        try (StopSignal signal = new StopSignal(CLEAN_UP_MS);
+            ScratchDirectory scratch = ScratchDirectory.open(directory.toAbsolutePath()))
+        {
+            try
+            {
+                if (null != beside)
+                {
+                    start(new WalletCluster(beside, scratch.path().resolve("other"), flags));
+                }
+                start(new WalletCluster(null, scratch.path().resolve("this"), flags));
+                for (final int inFlight : outstanding)
+                {
+                    compare(inFlight, signal);
+                }
+                return 0;
+            }
+            finally
+            {
+                CloseHelper.quietCloseAll(clusters);
+            }
+        }
+        catch (final IllegalStateException ex)
+        {
+            System.err.println("ukehi bench: " + ex.getMessage());
+            return 1;
+        }
+    }
+
+    private void check()
+    {
+        if (null != beside && !(Files.isRegularFile(beside) && Files.isDirectory(WalletCluster.librariesOf(beside))))
+        {
+            throw new IllegalArgumentException("--beside " + beside + " is no jar with a directory lib next to it: " +
+                "name engine/target/ukehi-engine-VERSION.jar of a built tree");
+        }
+        if (accounts < 1 || rounds < 1 || turnS < 1)
+        {
+            throw new IllegalArgumentException("--accounts, --rounds and --seconds must be 1 or more");
+        }
+        if (outstanding.stream().anyMatch(count -> count < 1 || count > WalletLoad.MANY))
+        {
+            throw new IllegalArgumentException("--outstanding must be from 1 to " + WalletLoad.MANY);
+        }
+    }
+
+    private void start(final WalletCluster cluster) throws IOException
+    {
+        clusters.add(cluster);
+        cluster.start(accounts);
+    }
+
+    private void compare(final int inFlight, final StopSignal signal) throws IOException
+    {
+        final WalletCluster.Turn[][] turns = new WalletCluster.Turn[clusters.size()][rounds];
+        for (int i = 0; i < clusters.size() && warmUpS > 0; i++)
+        {
+            clusters.get(i).measure(inFlight, Duration.ofSeconds(warmUpS));
+        }
+        for (int round = 0; round < rounds; round++)
+        {
+            for (int i = 0; i < clusters.size(); i++)
+            {
+                if (signal.isAsked())
+                {
+                    throw new IllegalStateException("stopped by a signal");
+                }
+                // Each release goes first in every other round.
+                final int side = (round + i) % clusters.size();
+                turns[side][round] = clusters.get(side).measure(inFlight, Duration.ofSeconds(turnS));
+            }
+        }
+        System.out.printf(Locale.ROOT, "%n%-34s%s%n", String.format(Locale.ROOT, "%,d in flight, medians of %d",
+            inFlight, rounds), null == beside ? "" : "       other        this       ratio");
+        print("transfers a second", turns, WalletCluster.Turn::perSecond);
+        print("p50, us", turns, WalletCluster.Turn::p50Us);
+        print("p99, us", turns, WalletCluster.Turn::p99Us);
+        print("CPU time for a transfer, us", turns, WalletCluster.Turn::cpuUs);
+    }
+
+    private void print(
+        final String name, final WalletCluster.Turn[][] turns, final ToDoubleFunction<WalletCluster.Turn> figure)
+    {
+        System.out.printf("  %-32s", name);
+        for (final WalletCluster.Turn[] side : turns)
+        {
+            System.out.printf(Locale.ROOT, "%,12.1f", median(round -> figure.applyAsDouble(side[round])));
+        }
+        System.out.println(1 == turns.length ? "" : String.format(Locale.ROOT, "%12.2f",
+            median(round -> figure.applyAsDouble(turns[1][round]) / figure.applyAsDouble(turns[0][round]))));
+    }
+
+    private double median(final IntToDoubleFunction ofRound)
+    {
+        final double[] values = IntStream.range(0, rounds).mapToDouble(ofRound).sorted().toArray();
+        return (values[(rounds - 1) / 2] + values[rounds / 2]) / 2;
+    }
+}
