@@ -32,6 +32,19 @@ class DigesterTest
         }
     }
 
+    /** The log records sums of these hashes, so every release must compute the same ones. */
+    @Test
+    void shouldKeepItsHashes()
+    {
+        new SplittableRandom(1).nextBytes(bytes);
+        long all = 0;
+        for (int length = 0; length <= MAX_LENGTH; length++)
+        {
+            all = 31 * all + Digester.hashOf(new UnsafeBuffer(bytes), length);
+        }
+        assertEquals(-5851658609125234238L, all);
+    }
+
     @Test
     void shouldDependOnNothingButTheBytesOfTheReply()
     {
