@@ -65,19 +65,30 @@ final class Encoder
     /** Encodes a key into {@link #key}, and returns its length. A command often uses one key several times in a row. */
     <K> int encodeKey(final Codec<K> codec, final K object, final Place place)
     {
-        if (object != lastKey || codec != lastKeyCodec || version != lastKeyVersion || null == object)
+        if (null != lastKey && object == lastKey && codec == lastKeyCodec && version == lastKeyVersion)
         {
-            lastKey = null;
-            lastKeyLength = encode(codec, object, key, place);
-            // Other keys may change, or cost little to encode.
-            if (object instanceof final String text)
-            {
-                lastKey = text;
-                lastKeyCodec = codec;
-                lastKeyVersion = version;
-            }
+            return lastKeyLength;
         }
-        return lastKeyLength;
+        lastKey = null;
+        final int length;
+        try
+        {
+            length = encode(codec, object, key, place);
+        }
+        finally
+        {
+            // The codec may itself have read a table.
+            lastKey = null;
+        }
+        // Other keys may be mutable, or are cheap to encode.
+        if (object instanceof final String text)
+        {
+            lastKey = text;
+            lastKeyCodec = codec;
+            lastKeyVersion = version;
+            lastKeyLength = length;
+        }
+        return length;
     }
 
     /** Gives the codec only its own bytes, because a flyweight would read past the end of a short command. */

@@ -46,6 +46,7 @@ class TypedMachineTest
         final Table<Key, Note> notes = table(1, Key.class, Note.class);
         final Table<Long, String> events = table(2, Long.class, String.class);
         final Table<String, String> names = table(3, String.class, String.class);
+        final Table<Alias, String> aliases = table(4, Alias.class, String.class);
         final MessageType<Note> news = messages(1, Note.class);
 
         Scripted()
@@ -308,6 +309,29 @@ class TypedMachineTest
         assertThrows(Refused.class, () -> machine.names.contains(null));
         assertEquals(Optional.of("one"), machine.names.get(name));
         assertFalse(machine.names.contains("bob"));
+    }
+
+    private static Runnable onAlias;
+
+    record Alias(int number)
+    {
+        @Override
+        public int number()
+        {
+            onAlias.run();
+            return number;
+        }
+    }
+
+    @Test
+    void shouldEncodeATextKeyAgainThatWasUsedWhileAnotherKeyWasEncoded()
+    {
+        final String name = "alice";
+        final Scripted machine = tester.machine(Scripted.class);
+        run((scripted, context) -> scripted.names.put(name, "one"));
+        onAlias = () -> assertTrue(machine.names.contains(name));
+        assertFalse(machine.aliases.contains(new Alias(1)));
+        assertTrue(machine.names.contains(name));
     }
 
     @Test

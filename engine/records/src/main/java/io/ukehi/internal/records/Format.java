@@ -46,7 +46,7 @@ public final class Format
         final ObjIntConsumer<String> onOmitted)
     {
         checked(version);
-        // Each access to a table encodes a key. For the commonest ones, the output would cost more than the access.
+        // Each access to a table encodes a key. For the commonest ones, an Output costs more than the access.
         if (isKey && Plain.LONG == shape && value instanceof final Long number)
         {
             return KeyFormat.putLong(number, buffer, offset);

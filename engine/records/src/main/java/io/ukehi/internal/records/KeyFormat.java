@@ -13,6 +13,7 @@ final class KeyFormat
 {
     private static final int ESCAPED_ZERO = 0x00FF;
     private static final int END = 0x0000;
+    /** A longer text takes the usual way, which also checks the limit of a value. */
     private static final int MAX_PLAIN_LENGTH = 256;
 
     private KeyFormat()
@@ -53,6 +54,7 @@ final class KeyFormat
         int allBits = 0;
         for (int i = 0; i < text.length(); i++)
         {
+            // Subtracting 1 also rules out a zero, which needs an escape.
             allBits |= text.charAt(i) | text.charAt(i) - 1;
         }
         return 0 == allBits >>> 7;
