@@ -18,7 +18,8 @@ import org.agrona.MutableDirectBuffer;
  * Only the thread that calls the state machine may use the table, from the start of the machine until its stop. It may
  * also read between callbacks, as a unit test does. Any other use throws {@link IllegalStateException}. An offset or a
  * length that is outside its buffer throws {@link IndexOutOfBoundsException}. An operation takes O(log n) time plus the
- * time to copy its bytes, and allocates nothing on the heap, except a few objects for each 2 MiB of growth.
+ * time to copy its bytes, and allocates nothing on the heap, except a few objects for each 2 MiB of growth, and about a
+ * thousand when 20,000 rows have been used.
  */
 public final class BufferTable
 {

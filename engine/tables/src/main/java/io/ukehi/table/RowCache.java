@@ -2,6 +2,7 @@ package io.ukehi.table;
 
 import io.ukehi.internal.os.NativeBlocks;
 import io.ukehi.internal.table.Arena;
+import io.ukehi.internal.table.MemoryRule;
 import io.ukehi.internal.table.TreeRecord;
 import java.util.Arrays;
 import org.agrona.BitUtil;
@@ -20,20 +21,21 @@ import org.agrona.concurrent.UnsafeBuffer;
  * </pre>
  * The highest bits of a hash choose a shard, and the next ones a bucket of eight slots, which is one cache line. A
  * record replaces another one if its bucket is full, so colliding keys cost only the usual search. Each shard grows by
- * itself, so that no command waits for all of them.
+ * itself, so that no command waits for all of them. A small cache has only one shard, which is faster.
  * <p>
  * A record must be forgotten when it leaves its tree or moves. The content differs between members, and has no effect
  * on results.
  */
 final class RowCache
 {
-    /** The cache may take this part of the machine's capacity, but at least {@link #MIN_LIMIT}. */
+    /** The cache may take an eighth of the machine's capacity, but at least {@link #MIN_LIMIT}. */
     private static final int CAPACITY_DIVISOR = 8;
     private static final long MIN_LIMIT = 1 << 20;
 
     private static final int SHARD_BITS = 10;
     private static final int SHARDS = 1 << SHARD_BITS;
     private static final int MAX_SHARD_BUCKETS = 1 << 16;
+    private static final int MAX_UNDIVIDED_BUCKETS = 1 << 12;
     private static final int ALIGNMENT_BITS = 4;
     private static final int ADDRESS_BITS = 36;
     private static final long ADDRESS_MASK = (1L << ADDRESS_BITS) - 1;
@@ -55,6 +57,8 @@ final class RowCache
     private final int[] recordCounts = new int[SHARDS];
     private UnsafeBuffer spare = new UnsafeBuffer(0, 0);
     private long limit = MIN_LIMIT;
+    /** 0 while there is one shard, and then {@link #SHARD_BITS}. */
+    private int shardBits;
 
     RowCache(final Arena arena)
     {
@@ -63,7 +67,7 @@ final class RowCache
 
     void limitBy(final long stateCapacity)
     {
-        limit = Math.max(MIN_LIMIT, stateCapacity / CAPACITY_DIVISOR);
+        limit = Math.max(MIN_LIMIT, Math.min(stateCapacity, MemoryRule.direct() / 2) / CAPACITY_DIVISOR);
     }
 
     /** Bytes of native memory. */
@@ -77,21 +81,38 @@ final class RowCache
     {
         final long prefix = TreeRecord.prefix(key, keyOffset, keyLength);
         final long hash = hash(rows, prefix, key, keyOffset, keyLength);
-        final long record = candidate(hash);
-        return Arena.NULL != record && rows.number == Tables.numberOf(arena, record) &&
-            TreeRecord.hasKey(arena, record, prefix, key, keyOffset, keyLength) ?
-            record : search(rows, hash, key, keyOffset, keyLength);
+        // Most records are in the first slot. This method stays short, so that the JIT inlines it.
+        final long home = homeOf(shardOf(hash), partOf(hash));
+        final long content = 0 == home ? 0 : UnsafeApi.getLong(home);
+        return partOf(hash) == (content & ~ADDRESS_MASK) &&
+            isRecordOf(recordIn(content), rows, prefix, key, keyOffset, keyLength) ?
+            recordIn(content) : search(rows, hash, key, keyOffset, keyLength);
     }
 
-    private long candidate(final long hash)
+    private boolean isRecordOf(
+        final long record, final Rows rows, final long prefix, final DirectBuffer key, final int keyOffset,
+        final int keyLength)
     {
-        final long pointer = slotOf(shardOf(hash), partOf(hash));
-        return 0 == pointer ? Arena.NULL : (UnsafeApi.getLong(pointer) & ADDRESS_MASK) << ALIGNMENT_BITS;
+        return rows.number == Tables.numberOf(arena, record) &&
+            TreeRecord.hasKey(arena, record, prefix, key, keyOffset, keyLength);
     }
 
+    private static long recordIn(final long content)
+    {
+        return (content & ADDRESS_MASK) << ALIGNMENT_BITS;
+    }
+
+    /** Looks in the rest of the bucket, and then in the tree. */
     private long search(
         final Rows rows, final long hash, final DirectBuffer key, final int keyOffset, final int keyLength)
     {
+        final long pointer = slotOf(shardOf(hash), partOf(hash));
+        final long known = 0 == pointer ? Arena.NULL : recordIn(UnsafeApi.getLong(pointer));
+        if (Arena.NULL != known &&
+            isRecordOf(known, rows, TreeRecord.prefix(key, keyOffset, keyLength), key, keyOffset, keyLength))
+        {
+            return known;
+        }
         searchCount++;
         final long record = rows.tree.locate(key, keyOffset, keyLength);
         if (Arena.NULL != record)
@@ -132,6 +153,7 @@ final class RowCache
         Arrays.fill(pointers, 0);
         Arrays.fill(bucketCounts, 0);
         Arrays.fill(recordCounts, 0);
+        shardBits = 0;
     }
 
     /** Where the slot with this part of a hash is; 0 if there is none. No two slots of a shard have the same part. */
@@ -152,6 +174,7 @@ final class RowCache
         return 0;
     }
 
+    /** Where a search begins; 0 if the shard has no buckets. */
     private long homeOf(final int shard, final long part)
     {
         return pointers[shard] +
@@ -165,6 +188,11 @@ final class RowCache
 
     private void add(final long hash, final long record)
     {
+        if (0 == shardBits && recordCounts[0] >= MAX_MEAN_RECORDS * MAX_UNDIVIDED_BUCKETS)
+        {
+            clear();
+            shardBits = SHARD_BITS;
+        }
         final int shard = shardOf(hash);
         if (recordCounts[shard] >= MAX_MEAN_RECORDS * bucketCounts[shard])
         {
@@ -248,14 +276,14 @@ final class RowCache
         return ((hash ^ hash >>> 32) + keyLength) * FACTOR;
     }
 
-    private static int shardOf(final long hash)
+    private int shardOf(final long hash)
     {
-        return (int)(hash >>> Long.SIZE - SHARD_BITS);
+        return (int)(hash >>> Long.SIZE - SHARD_BITS) >>> SHARD_BITS - shardBits;
     }
 
-    /** It is never that of an empty slot. */
-    private static long partOf(final long hash)
+    /** Never 0, which marks an empty slot. */
+    private long partOf(final long hash)
     {
-        return hash << SHARD_BITS & ~ADDRESS_MASK | 1L << ADDRESS_BITS;
+        return hash << shardBits & ~ADDRESS_MASK | 1L << ADDRESS_BITS;
     }
 }

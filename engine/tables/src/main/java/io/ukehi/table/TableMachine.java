@@ -92,7 +92,8 @@ public abstract class TableMachine implements StateMachine
 
     /**
      * Creates a machine with a given capacity, such as one of several in a process. It may take twice as much direct
-     * memory, and 20 MiB more for the changes of one command.
+     * memory, and 20 MiB more for the changes of one command. Its hash index takes up to an eighth of the capacity in
+     * native memory.
      *
      * @param capacity the greatest {@link #stateSize()} for which this member has memory, 0 or more. The lowest
      *                 capacity of all members becomes the limit. With {@link Long#MAX_VALUE} a node stops when it runs

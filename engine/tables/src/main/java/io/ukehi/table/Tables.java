@@ -227,7 +227,7 @@ final class Tables implements Arena.Owner
         return hasAbandoned;
     }
 
-    /** Removes all rows, and keeps the memory for those of a snapshot. */
+    /** Removes all rows. The arena keeps its memory for those of a snapshot. */
     void clear()
     {
         checkNoChange();

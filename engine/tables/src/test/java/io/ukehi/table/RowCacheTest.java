@@ -30,7 +30,7 @@ class RowCacheTest
         }
     }
 
-    /** Reads each row twice, and returns how many rows needed the tree. */
+    /** Reads the value and the length of each row, and returns how often that needed the tree. */
     private static long searches(final ScriptedMachine machine, final IntFunction<byte[]> keys)
     {
         final long before = machine.tables().cache.searchCount;
@@ -48,7 +48,9 @@ class RowCacheTest
         {
             final ScriptedMachine machine = new ScriptedMachine();
             fill(machine, keys);
-            assertTrue(searches(machine, keys) < ROWS / 10);
+            // The cache has forgotten its first rows when it was divided.
+            assertTrue(searches(machine, keys) < ROWS / 4);
+            assertTrue(searches(machine, keys) < ROWS / 20);
             assertTrue(machine.tables().cache.length() <= 26L * ROWS);
             machine.close();
             assertEquals(0, machine.tables().cache.length());
@@ -65,7 +67,7 @@ class RowCacheTest
         try (ScriptedMachine machine = new ScriptedMachine(8 << 20, 1))
         {
             fill(machine, RowCacheTest::name);
-            assertTrue(searches(machine, RowCacheTest::name) > ROWS / 10);
+            assertTrue(searches(machine, RowCacheTest::name) > ROWS / 4);
             assertTrue(machine.tables().cache.length() <= 1 << 20);
         }
     }

@@ -335,12 +335,6 @@ public final class Arena
         return (long)chunkCount << CHUNK_SHIFT;
     }
 
-    /** No block has a higher address until the arena grows. */
-    public long highestAddress()
-    {
-        return capacity() + OFFSET_MASK;
-    }
-
     /** Frees all blocks, and keeps the chunks for later ones. Returning a large arena would hold up the duty cycle. */
     public void clear()
     {

@@ -106,7 +106,7 @@ public final class SnapshotWalk
         long skipsLeft = SKIPS + (hasBegun ? Math.min(tree.insertions() - seenInsertions, MAX_EXTRA_SKIPS) : 0);
         seenInsertions = tree.insertions();
         long live = tree.seek(position, 0, positionLength, hasBegun);
-        // The walk has passed no kept record.
+        // All kept records lie after the position, so the least one is next.
         long old = kept.locateFirst();
         while (unwritten > 0)
         {

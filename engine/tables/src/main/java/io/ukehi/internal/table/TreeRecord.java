@@ -175,18 +175,24 @@ public final class TreeRecord
         }
         if (keyLength > Long.BYTES)
         {
-            long difference = 0;
-            for (int at = 0; at < keyLength; at += Long.BYTES)
-            {
-                // The last word may overlap the one before.
-                final int offset = Math.min(at, keyLength - Long.BYTES);
-                difference |= key.getLong(keyOffset + offset) ^ arena.getLong(record, KEY_OFFSET + offset);
-            }
-            return 0 == difference;
+            return hasLongKey(arena, record, key, keyOffset, keyLength);
         }
         // Even the shortest block has this word. Only the bytes of the key count.
         final long word = Long.reverseBytes(littleEndian(arena.getLong(record, KEY_OFFSET)));
         return Long.numberOfLeadingZeros(word ^ prefix) >= keyLength * Byte.SIZE;
+    }
+
+    private static boolean hasLongKey(
+        final Arena arena, final long record, final DirectBuffer key, final int keyOffset, final int keyLength)
+    {
+        long difference = 0;
+        for (int at = 0; at < keyLength; at += Long.BYTES)
+        {
+            // The last word may overlap the one before.
+            final int offset = Math.min(at, keyLength - Long.BYTES);
+            difference |= key.getLong(keyOffset + offset) ^ arena.getLong(record, KEY_OFFSET + offset);
+        }
+        return 0 == difference;
     }
 
     /** Compares a key with that of a record in an arena. */
