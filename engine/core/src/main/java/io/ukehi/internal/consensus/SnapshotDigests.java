@@ -38,7 +38,7 @@ public final class SnapshotDigests
     {
         for (int i = 0; i < state.membership.peerCount(); i++)
         {
-            send(state.membership.peer(i), index, digest);
+            send(state.membership.peer(i), index, digest, false);
         }
         put(state.nodeId, index, digest);
     }
@@ -65,16 +65,17 @@ public final class SnapshotDigests
             final Long own = digests.get(index).get(state.nodeId);
             if (null != own)
             {
-                send(peerId, index, own);
+                send(peerId, index, own, true);
             }
         }
     }
 
-    private void send(final int toId, final long index, final long digest)
+    private void send(final int toId, final long index, final long digest, final boolean isRepeated)
     {
         final Message message = state.message(Message.Type.SNAPSHOT_DIGEST, toId);
         message.index = index;
         message.digest = digest;
+        message.isRoutine = isRepeated;
         state.sender.send(message);
     }
 

@@ -137,7 +137,7 @@ public final class Message
     public int length;
     /** Number of entries in an append to send. */
     public int count;
-    /** Whether nobody waits for this heartbeat or acknowledgement. Only the transport acts on that. */
+    /** Whether nobody waits for this message. Only the transport acts on that. */
     public boolean isRoutine;
 
     /** Sets the entries that follow the fields: whole ones, or none if the run is null. */

@@ -73,6 +73,16 @@ class RoutineMessagesTest
         assertTrue(isAnswerRoutine(follower, 4, true));
     }
 
+    @Test
+    void shouldCallOnlyTheRepetitionOfASnapshotsDigestRoutine()
+    {
+        final SoloRaft leader = idleLeader();
+        leader.raft.digests().onTaken(1, 7);
+        assertFalse(leader.sender.wasRoutine(2));
+        leader.raft.introduce(2);
+        assertTrue(leader.sender.wasRoutine(2));
+    }
+
     private static boolean isAnswerRoutine(final SoloRaft follower, final long round, final boolean isRoutine)
     {
         final Message heartbeat = Messages.heartbeat(2, 1, round, 1);

@@ -77,7 +77,7 @@ public final class RecordingSender implements PeerSender
         return sent(type).getLast();
     }
 
-    /** Whether the last heartbeat or acknowledgement to a peer was routine. */
+    /** Whether the last message to a peer was routine. */
     public boolean wasRoutine(final int peerId)
     {
         return routineByPeer.get(peerId);
@@ -96,10 +96,7 @@ public final class RecordingSender implements PeerSender
         {
             return false;
         }
-        if (Message.Type.HEARTBEAT == message.type || Message.Type.ACK == message.type)
-        {
-            routineByPeer.put(message.peerId, message.isRoutine);
-        }
+        routineByPeer.put(message.peerId, message.isRoutine);
         final String to = " to " + message.peerId;
         return switch (message.type)
         {

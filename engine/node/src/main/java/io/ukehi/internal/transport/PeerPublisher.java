@@ -99,15 +99,14 @@ public final class PeerPublisher implements PeerSender
         {
             case APPEND, REPAIR_REPLY -> PeerLink.Lane.BULK;
             case SNAPSHOT_OFFER, SNAPSHOT_CHUNK -> PeerLink.Lane.SNAPSHOT;
-            case HEARTBEAT, ACK -> message.isRoutine ? PeerLink.Lane.ROUTINE : PeerLink.Lane.CONTROL;
             default -> PeerLink.Lane.CONTROL;
         };
         final int blockLength = encode(message);
         final long beginNs = Stage.nowNs();
         final int length = seal(blockLength, message, PeerLink.Lane.CONTROL == lane ? message.length : 0);
         final boolean isSent = link.offer(
-            message.peerId, lane, buffer, 0, length, 0 == message.length ? null : message.body, message.offset,
-            message.length);
+            message.peerId, PeerLink.Lane.CONTROL == lane && message.isRoutine ? PeerLink.Lane.ROUTINE : lane,
+            buffer, 0, length, 0 == message.length ? null : message.body, message.offset, message.length);
         if (Stage.isOn() && isSent && Message.Type.APPEND == message.type && message.count > 0)
         {
             Stage.SEND.mark(message.peerId, message.prevIndex + 1, message.prevIndex + message.count, beginNs);
