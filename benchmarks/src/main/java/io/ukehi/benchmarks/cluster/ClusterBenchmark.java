@@ -247,9 +247,13 @@ public final class ClusterBenchmark implements Callable<Integer>
         {
             return callWithoutLoad();
         }
-        measureFloors();
         for (int round = 1; round <= rounds; round++)
         {
+            // A disk's speed drifts as much as the systems' does. The check does not use the floor.
+            if (1 == round || !isCheck)
+            {
+                measureFloors();
+            }
             for (final ClusterSettings.Layout layout : layouts)
             {
                 for (final Durability durability : durabilities)
@@ -313,7 +317,7 @@ public final class ClusterBenchmark implements Callable<Integer>
             {
                 final ClusterSettings settings = settings(layout, durability);
                 scenarios(settings).forEach(scenario -> measured.forEach(system ->
-                    table.floorUs(scenario, system.title(), system.floorUs(settings, floor))));
+                    table.addFloorUs(scenario, system.title(), system.floorUs(settings, floor))));
             }
         }
     }

@@ -15,7 +15,7 @@ import java.util.function.ToDoubleFunction;
 final class ResultTable
 {
     private final Map<Scenario, Map<String, List<LoadResult>>> results = new LinkedHashMap<>();
-    private final Map<List<Object>, Double> floorsUs = new HashMap<>();
+    private final Map<List<Object>, List<Double>> floorsUs = new HashMap<>();
 
     void add(final Scenario scenario, final String system, final LoadResult result)
     {
@@ -24,15 +24,15 @@ final class ResultTable
             .add(result);
     }
 
-    void floorUs(final Scenario scenario, final String system, final double us)
+    void addFloorUs(final Scenario scenario, final String system, final double us)
     {
-        floorsUs.put(List.of(scenario, system), us);
+        floorsUs.computeIfAbsent(List.of(scenario, system), ignore -> new ArrayList<>()).add(us);
     }
 
-    /** NaN if it was not measured. */
+    /** The median over the rounds; NaN if it was not measured. */
     double floorUs(final Scenario scenario, final String system)
     {
-        return floorsUs.getOrDefault(List.of(scenario, system), Double.NaN);
+        return median(floorsUs.getOrDefault(List.of(scenario, system), List.of()), Double::doubleValue);
     }
 
     Map<Scenario, Map<String, List<LoadResult>>> results()
