@@ -6,6 +6,7 @@ import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.log.HardStateFile;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.SegmentedLog;
+import io.ukehi.internal.raft.ClusterVersion;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.DoubtStore;
 import io.ukehi.internal.raft.EntryType;
@@ -255,6 +256,7 @@ final class Restores implements ReplicaListener, ClientPresence
         snapshots = SnapshotStore.open(disk, new SnapshotConfig(1, 0, 512, 1));
         log = SegmentedLog.open(disk, new LogConfig().segmentLength(8192).maxPayloadLength(1024)
             .allocationSliceLength(8192).durability(Durability.EVERY).logId(1), () -> nowNs);
+        skip(nowNs - log.lastClusterTimeNs());
         final RaftConfig config = new RaftConfig(1, 1).committedTo(log.lastIndex());
         if (isLoss)
         {
@@ -282,12 +284,21 @@ final class Restores implements ReplicaListener, ClientPresence
         runUntil(() -> replica.gate().isDeciding() && replica.gate().takesKeysAndNames() == terms.areSet());
     }
 
+    /** The time between two terms does not count towards the retention. */
+    private void skip(final long gapNs)
+    {
+        table.replaceAll(kept -> new Kept(kept.owner, kept.key, kept.timeNs + gapNs, kept.verdict, kept.index));
+        forgottenNs += 0 == forgottenNs ? 0 : gapNs;
+        lostNs += 0 == lostNs ? 0 : gapNs;
+    }
+
     /** A recovery of the quorum appends an entry with the time of the one before. */
     private void appendAsRecovery()
     {
         tell("as a recovery of the quorum");
         final long term = log.lastTerm() + Terms.SKIPPED;
-        final UnsafeBuffer payload = new UnsafeBuffer(Configuration.ofVoters(1).toBytes());
+        final UnsafeBuffer payload =
+            new UnsafeBuffer(Configuration.ofVoters(1).withProtocol(ClusterVersion.PRESENT).toBytes());
         for (int i = 0; log.append(EntryType.CONFIGURATION, term, FencingToken.of(term, 1), log.lastClusterTimeNs(),
             payload, 0, payload.capacity()) < 0; i++)
         {

@@ -82,6 +82,12 @@ public final class ClusterVersion
         return agreed.protocol() >= WITH_CHECKS;
     }
 
+    /** Whether the time between two terms does not count towards the retention of request keys. */
+    public static boolean stopsKeysBetweenTerms(final Configuration agreed)
+    {
+        return agreed.protocol() >= WITH_CHECKS;
+    }
+
     /** Whether the log may have request keys and named senders. */
     public static boolean hasKeys(final Configuration agreed)
     {

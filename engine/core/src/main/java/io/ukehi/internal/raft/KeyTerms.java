@@ -4,7 +4,7 @@ package io.ukehi.internal.raft;
  * The size of the table of request keys, and how long it keeps a key: as one member wants them, or as all have agreed.
  *
  * @param limit       in bytes.
- * @param retentionNs in cluster time.
+ * @param retentionNs in cluster time, without the time between terms.
  */
 public record KeyTerms(long limit, long retentionNs)
 {

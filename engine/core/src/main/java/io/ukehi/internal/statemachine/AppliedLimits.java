@@ -1,5 +1,6 @@
 package io.ukehi.internal.statemachine;
 
+import io.ukehi.internal.raft.ClusterVersion;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.EntryType;
@@ -88,9 +89,14 @@ public final class AppliedLimits
         }
     }
 
-    /** Called before the first entry of a term, because a log that begins without a configuration has version 0. */
+    /** Called before the first entry of a term. */
     void onNewTerm(final EntryCursor entry)
     {
+        if (ClusterVersion.stopsKeysBetweenTerms(state.agreed))
+        {
+            keys.skip(entry.clusterTimeNs() - state.clusterTimeNs);
+        }
+        // A log that begins without a configuration has version 0.
         if (EntryType.CONFIGURATION != entry.type())
         {
             checkNotRemoved(state.header.rulesVersion, entry.index());

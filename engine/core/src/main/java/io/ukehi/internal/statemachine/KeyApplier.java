@@ -109,8 +109,8 @@ final class KeyApplier
 
     private void add(final Verdict verdict, final long commandHash, final int replyLength)
     {
-        keys.table().add(cursor.index(), cursor.token(), cursor.clusterTimeNs(), verdict, commandHash,
-            state.reply.content, replyLength);
+        keys.table().add(cursor.index(), cursor.token(), keys.tableTimeNs(cursor.clusterTimeNs()), verdict,
+            commandHash, state.reply.content, replyLength);
     }
 
     private void repeat(final SessionState session, final long record)

@@ -11,7 +11,8 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * The records of request keys in a snapshot. The first has the time of the newest forgotten key and that of the last
- * loss of entries, as little-endian int64. The others are the bytes of the {@link KeyTable}, in pieces of 16 KiB.
+ * loss of entries, as little-endian int64. The time that has not counted follows, unless it is 0 as in release 0.4.0.
+ * The other records are the bytes of the {@link KeyTable}, in pieces of 16 KiB.
  */
 final class KeySnapshot
 {
@@ -30,7 +31,7 @@ final class KeySnapshot
         private final long end;
         private long position;
         /** Bytes of the piece that wait for the writer. */
-        private int length = HEAD_LENGTH;
+        private int length;
 
         Frozen(final Keys keys)
         {
@@ -40,6 +41,8 @@ final class KeySnapshot
             table.bytes.hold();
             piece.putLong(0, keys.forgottenNs, LITTLE_ENDIAN);
             piece.putLong(Long.BYTES, keys.lostNs, LITTLE_ENDIAN);
+            piece.putLong(HEAD_LENGTH, keys.skippedNs, LITTLE_ENDIAN);
+            length = HEAD_LENGTH + (0 == keys.skippedNs ? 0 : Long.BYTES);
         }
 
         @Override
@@ -82,13 +85,14 @@ final class KeySnapshot
                 keys.table().load(buffer, offset, length, maxReplyLength);
                 return;
             }
-            if (HEAD_LENGTH != length)
+            if (HEAD_LENGTH != length && HEAD_LENGTH + Long.BYTES != length)
             {
                 throw new IllegalArgumentException("no table of request keys: its head has " + length + " bytes");
             }
             hasHead = true;
             keys.forgottenNs = buffer.getLong(offset, LITTLE_ENDIAN);
             keys.lostNs = buffer.getLong(offset + Long.BYTES, LITTLE_ENDIAN);
+            keys.skippedNs = HEAD_LENGTH == length ? 0 : buffer.getLong(offset + HEAD_LENGTH, LITTLE_ENDIAN);
         }
     }
 }

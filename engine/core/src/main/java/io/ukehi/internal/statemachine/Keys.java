@@ -18,6 +18,10 @@ import java.util.concurrent.TimeUnit;
  * <b>Forgetting.</b> Entries with keys and keep-alives forget a few keys each, and only keys whose retention has ended.
  * Other entries do no work here.
  * <p>
+ * <b>Time.</b> The time between the last entry of a term and the first of the next does not count towards the
+ * retention. Only there can cluster time leap, after all members were down, and the log does not tell a wrong clock
+ * from a long outage. After an outage, clients repeat their requests.
+ * <p>
  * <b>Absence.</b> A key that is not in the table was never applied, unless it was first sent before the newest key that
  * was forgotten, or before a restore or a recovery with new voters. Both of these skip many terms. The plain form of
  * {@code recover-quorum} leaves no trace in the log, so this class cannot know what it has lost.
@@ -44,6 +48,8 @@ public final class Keys
     long forgottenNs;
     /** Cluster time at which the cluster went on after it may have lost entries; 0 if it never has. */
     long lostNs;
+    /** Sum of the times between terms that have not counted. The table's times are cluster time less this. */
+    long skippedNs;
     /** Not replicated. */
     long refusedCount;
 
@@ -98,6 +104,20 @@ public final class Keys
         lostNs = term >= Terms.SKIPPED ? nowNs : 0;
     }
 
+    /** So much cluster time has passed before the first entry of a term. All that is known here moves on with it. */
+    void skip(final long gapNs)
+    {
+        skippedNs += count() > 0 ? gapNs : 0;
+        forgottenNs += 0 == forgottenNs ? 0 : gapNs;
+        lostNs += 0 == lostNs || LOST_UNTIL_NEXT_TERM == lostNs ? 0 : gapNs;
+    }
+
+    /** The time with which the table stores a key of this cluster time. */
+    long tableTimeNs(final long clusterTimeNs)
+    {
+        return clusterTimeNs - skippedNs;
+    }
+
     /** The first entry of a term is applied. */
     void onNewTerm(final long termsSkipped, final long nowNs)
     {
@@ -111,7 +131,7 @@ public final class Keys
     /** Whether the retention of the oldest key has ended. */
     public boolean hasExpired(final long nowNs)
     {
-        return count() > 0 && nowNs - table.timeNs(table.oldest()) > terms.retentionNs();
+        return count() > 0 && tableTimeNs(nowNs) - table.timeNs(table.oldest()) > terms.retentionNs();
     }
 
     /** Forgets up to a number of expired keys. */
@@ -119,7 +139,7 @@ public final class Keys
     {
         for (int i = 0; i < maxCount && hasExpired(nowNs); i++)
         {
-            forgottenNs = table.timeNs(table.oldest());
+            forgottenNs = table.timeNs(table.oldest()) + skippedNs;
             table.dropOldest();
         }
     }
@@ -199,7 +219,8 @@ public final class Keys
     /** A number that is equal for equal tables; 0 if keys were never used. */
     public long digest()
     {
-        return (null == table ? 0 : table.digest()) + SessionState.mix(SessionState.mix(0, forgottenNs), lostNs);
+        return (null == table ? 0 : table.digest()) + skippedNs +
+            SessionState.mix(SessionState.mix(0, forgottenNs), lostNs);
     }
 
     /** Freezes the keys for a snapshot. Returns null if there is nothing to write. */
@@ -220,6 +241,7 @@ public final class Keys
     {
         forgottenNs = 0;
         lostNs = 0;
+        skippedNs = 0;
         if (null != table)
         {
             table.clear();

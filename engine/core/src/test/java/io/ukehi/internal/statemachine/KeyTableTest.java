@@ -198,4 +198,30 @@ class KeyTableTest
         keys.agree(new KeyTerms(1 << 20, 1000));
         assertTrue(keys.mayHaveLost(200, 0, 0));
     }
+
+    @Test
+    void shouldNotCountTheTimeBetweenTermsAlsoAfterASnapshot()
+    {
+        keys.agree(new KeyTerms(1 << 20, 100));
+        add("k", NO_OWNER, NO_OWNER);
+        keys.skip(1_000);
+        final Keys loaded = new Keys();
+        loaded.agree(keys.terms());
+        final SnapshotLoader loader = loaded.load(100);
+        assertTrue(keys.freeze().doWork((buffer, offset, length) ->
+        {
+            loader.onRecord(buffer, offset, length);
+            return true;
+        }));
+        assertEquals(keys.digest(), loaded.digest());
+        assertFalse(loaded.hasExpired(1_101));
+        loaded.forget(1_102, 1);
+        assertEquals(0, loaded.count());
+
+        // Cluster time had lagged, so by the client's clock the forgotten key was sent much later.
+        loaded.skip(5_000);
+        assertTrue(loaded.mayHaveLost(6_102, 6_001, 101));
+        assertFalse(loaded.mayHaveLost(6_102, 6_100, 2));
+        loaded.clear();
+    }
 }
