@@ -111,7 +111,7 @@ class ArchitectureTest
         "internal.aeron,        'statemachine internal.security internal.connection internal.tcp internal.events " +
             "internal.thread internal.shm', 'agrona aeron'",
         "internal.client,       'once push codecs.client codecs.entry internal.aeron internal.connection " +
-            "internal.shm', 'agrona aeron'",
+            "internal.shm internal.thread', 'agrona aeron'",
         "client,                'once push raft codecs.client internal.client internal.aeron internal.thread', " +
             "'agrona aeron'",
         "tap,                   'client codecs.client internal.client push statemachine', 'agrona aeron'",
@@ -131,10 +131,10 @@ class ArchitectureTest
         "check,                 '', 'agrona'",
         "internal.records,      '', 'agrona'",
         "records,               'internal.records', 'agrona'",
-        "typed,                 'client once raft records statemachine table testkit', 'agrona'",
+        "typed,                 'client once push raft records statemachine table testkit', 'agrona'",
         "internal.cli.common,   'client kv partition internal.http internal.events', 'agrona picocli'",
         "internal.cli.kv,       'client codecs.client kv once push raft statemachine tap internal.cli.common " +
-            "internal.http', 'agrona picocli json'",
+            "internal.security internal.http', 'agrona picocli json'",
         "internal.cli.offline,  'fencing log internal', 'agrona picocli'",
         "internal.cli.load,     'client codecs.client kv raft statemachine tap internal', 'agrona histogram json " +
             "management picocli'",

@@ -55,15 +55,16 @@ class ClientPageTest
         }
     }
 
-    private long limit(final String name)
+    private static long limit(final String name) throws IOException
     {
-        final Matcher row = Pattern.compile("\\| " + name + " \\| ([\\d,]+)").matcher(page);
+        final Matcher row = Pattern.compile("\\| " + name + " \\| ([\\d,]+)")
+            .matcher(Files.readString(PAGE.resolveSibling("store.md")));
         assertTrue(row.find(), name);
         return Long.parseLong(row.group(1).replace(",", ""));
     }
 
     @Test
-    void shouldTellTheLimitsOfTheStore()
+    void shouldTellTheLimitsOfTheStore() throws IOException
     {
         assertEquals(KvCodec.MAX_KEY_LENGTH, limit("Key"));
         assertEquals(KvCodec.MAX_VALUE_LENGTH, 1024 * limit("Value"));
@@ -77,6 +78,12 @@ class ClientPageTest
     void shouldShowAProgramThatCompiles(@TempDir final Path directory)
     {
         assertEquals(1, PagePrograms.compile(page, directory));
+    }
+
+    @Test
+    void shouldShowAReadModelThatCompiles(@TempDir final Path directory) throws IOException
+    {
+        assertEquals(1, PagePrograms.compile(Files.readString(PAGE.resolveSibling("read-models.md")), directory));
     }
 
     @Test

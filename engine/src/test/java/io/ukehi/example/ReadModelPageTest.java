@@ -40,7 +40,7 @@ class ReadModelPageTest
     @Test
     void shouldShowTheProgramThatIsTested()
     {
-        final String page = Manual.page("read-models.md");
+        final String page = Manual.page("read-models.md").replaceFirst("(?s).*## A table in a database", "");
         final String sample = page.substring(page.indexOf("```java\n") + "```java\n".length(), page.indexOf("```\n"));
         assertTrue(sample.contains("watchPrefix") && Manual.isExcerpt(sample));
     }

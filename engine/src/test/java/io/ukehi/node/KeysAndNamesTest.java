@@ -8,6 +8,7 @@ import io.ukehi.client.CommandRejectedException;
 import io.ukehi.client.CommandReply;
 import io.ukehi.client.KeyBarredException;
 import io.ukehi.client.KeyReusedException;
+import io.ukehi.client.OutcomeUnknownException;
 import io.ukehi.client.SenderException;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.client.UkehiClientException;
@@ -334,5 +335,43 @@ class KeysAndNamesTest
         final Sender next = cluster.node(2).client(new ClientContext().sender("gateway")).sender().join();
         isTold.complete(null);
         assertEquals(List.of(1L, 2L), next.newestReplies().stream().map(NumberedReply::number).toList());
+    }
+
+    @Test
+    void shouldKeepAReplyForTheSuccessorIfItsListenerHasThrown()
+    {
+        cluster.start().awaitLeader();
+        try (UkehiClient old = UkehiClient.connect(remote().sender("gateway")))
+        {
+            final UnsafeBuffer command = new UnsafeBuffer(bytes("a"));
+            Await.await(() -> old.poll(null) >= 0 && old.offer(1, command, 0, 1) > 0);
+            assertThrows(ArithmeticException.class, () -> Await.await(() -> 0 > old.poll(
+                (id, outcome, code, index, token, reply, offset, length) ->
+                {
+                    old.offer(2, command, 0, 1);
+                    throw new ArithmeticException();
+                })));
+            old.flush();
+            try (UkehiClient operator = UkehiClient.openForQueries(remote()))
+            {
+                Await.await(() -> 2 == operator.senders(TIMEOUT).getFirst().lastApplied());
+            }
+
+            final Sender next = cluster.node(2).client(new ClientContext().sender("gateway")).sender().join();
+            assertEquals(List.of(1L, 2L), next.newestReplies().stream().map(NumberedReply::number).toList());
+        }
+    }
+
+    @Test
+    void shouldGoOnAfterAnUnknownOutcomeAlthoughItsReplyTakesAllRoom()
+    {
+        cluster.start().awaitLeader();
+        try (UkehiClient client = UkehiClient.connect(remote().sender("gateway").maxOutstanding(1)))
+        {
+            Thread.currentThread().interrupt();
+            assertThrows(OutcomeUnknownException.class, () -> client.request(1, bytes("a")));
+            Thread.interrupted();
+            assertEquals("2:b", text(client.request(2, bytes("b")).reply()));
+        }
     }
 }

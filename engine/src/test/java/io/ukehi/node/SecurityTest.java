@@ -224,6 +224,18 @@ class SecurityTest
         assertTrue(cluster.node(3).client().submit(key, command).join().isRepeated());
     }
 
+    @Test
+    void shouldServeANodesOwnClientWithoutIpc() throws Exception
+    {
+        final UkehiNode leader = start(3, context -> secure(context).ipcIngress(false));
+        final RequestKey key = RequestKey.of("order-1");
+        assertFalse(leader.client().submit(key, new byte[]{1}).join().isRepeated());
+        for (int id = 1; id <= 3; id++)
+        {
+            assertTrue(cluster.node(id).client().submit(key, new byte[]{1}).join().isRepeated());
+        }
+    }
+
     private HttpsURLConnection https(final String path, final Path files) throws IOException
     {
         final HttpsURLConnection request =

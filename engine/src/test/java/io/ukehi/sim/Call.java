@@ -20,6 +20,8 @@ final class Call
     WatchedTransaction transaction;
     /** In which the client has accepted it; 0 while the user cannot know. */
     long sessionId;
+    /** Whether it waits in the queue of an {@code AsyncClient}, where it may fail. Its bytes are unique. */
+    boolean isQueued;
     boolean isSent;
     /** When the client must have ended it. */
     long dueNs;
@@ -40,8 +42,14 @@ final class Call
     long number;
     /** Whether that number is not above an earlier one. */
     boolean isStale;
-    /** Whether a program has got its reply, or has stopped waiting for it. */
+    /** Whether a program has handled its reply, or has given it up. */
     boolean isHandled;
+    /** When the program was told that its outcome is unknown; negative if it was not. */
+    long unknownNs = -1;
+    /** Whether its client has told the cluster that it may drop the reply. */
+    boolean isConfirmed;
+    /** In which the client has accepted a command with a key; 0 if that is not known. */
+    long keySessionId;
     /** Of the entry that has applied a command with a key or a number. */
     long token;
     long clusterTimeNs;
@@ -55,7 +63,8 @@ final class Call
     /** Whether a command that is sent may be this call's. A command of an earlier session may never have been sent. */
     boolean mayBe(final long ofSessionId, final byte[] sent)
     {
-        return (0 == sessionId || ofSessionId == sessionId) && (null != command ||
+        return isQueued ? Arrays.equals(command, sent) :
+            (0 == sessionId || ofSessionId == sessionId) && (null != command ||
             LIBRARY_COMMANDS.contains(KvCommand.read(new UnsafeBuffer(sent), 0, sent.length).operation()));
     }
 

@@ -28,12 +28,13 @@ final class Calls
         return bytes;
     }
 
-    /** A client sends a command, for the first time or again. */
+    /** A client sends a command, for the first time or again. Its bytes are null if the client has withdrawn it. */
     void onSent(final User user, final CommandRecordDecoder record, final byte[] command)
     {
         final long sessionId = record.sessionId();
         final long sequence = record.sequence();
         firstUnanswered.put(sessionId, Math.max(firstUnanswered.get(sessionId), record.firstUnanswered()));
+        checkHandled(user, record.firstUnanswered());
         final boolean isNamed = null != user.namedCalls;
         final NavigableMap<Long, Call> calls =
             sessions.computeIfAbsent(sessionId, id -> isNamed ? user.namedCalls : new TreeMap<>());
@@ -47,11 +48,33 @@ final class Calls
         }
         user.check(calls.containsKey(sequence), "a client sends its commands in order");
         final byte[] given = calls.get(sequence).command;
-        user.check(null == given || Arrays.equals(given, command), "a client sends a command as its caller gave it");
+        final boolean hasKey = null != calls.get(sequence).request;
+        user.check(null == command ? hasKey : null == given || Arrays.equals(given, command),
+            "a client sends a command as its caller gave it");
     }
 
-    void onConfirmed(final ConfirmDecoder confirm)
+    /** A program gives up the reply to an unknown command only by going on with its client a second later. */
+    private static void checkHandled(final User user, final long firstUnconfirmed)
     {
+        if (null == user.namedCalls)
+        {
+            return;
+        }
+        for (final Call call : user.namedCalls.headMap(firstUnconfirmed, false).descendingMap().values())
+        {
+            if (call.isConfirmed)
+            {
+                return;
+            }
+            call.isConfirmed = true;
+            call.isHandled |= call.unknownNs >= 0 && user.requestedNs - call.unknownNs >= 1_000 * SimSettings.MS;
+            user.check(null == call.holder || call.isHandled, "a named sender confirms only replies that are handled");
+        }
+    }
+
+    void onConfirmed(final User user, final ConfirmDecoder confirm)
+    {
+        checkHandled(user, confirm.firstUnanswered());
         final long sessionId = confirm.sessionId();
         firstUnanswered.put(sessionId, Math.max(firstUnanswered.get(sessionId), confirm.firstUnanswered()));
     }

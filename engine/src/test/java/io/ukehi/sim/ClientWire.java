@@ -1,6 +1,7 @@
 package io.ukehi.sim;
 
 import io.ukehi.codecs.client.CommandDecoder;
+import io.ukehi.codecs.client.CommandKind;
 import io.ukehi.codecs.client.CommandRecordDecoder;
 import io.ukehi.codecs.client.ConfirmDecoder;
 import io.ukehi.codecs.client.ConnectDecoder;
@@ -84,7 +85,7 @@ final class ClientWire
             case CommandDecoder.TEMPLATE_ID -> onCommands(sent);
             case SubscribeDecoder.TEMPLATE_ID -> onSubscribe(sent);
             case ConfirmDecoder.TEMPLATE_ID ->
-                world.calls().onConfirmed(new ConfirmDecoder().wrapAndApplyHeader(sent, 0, header));
+                world.calls().onConfirmed(user, new ConfirmDecoder().wrapAndApplyHeader(sent, 0, header));
             case ConnectDecoder.TEMPLATE_ID -> message = isReleased() ? asReleased(sent) : sent;
             default ->
             {
@@ -119,7 +120,9 @@ final class ClientWire
                 case NUMBERED -> Long.BYTES;
                 default -> command.length;
             };
-            world.calls().onSent(user, record, Arrays.copyOfRange(command, headLength, command.length));
+            final boolean isWithdrawn = CommandKind.NUMBERED == record.kind() && 0 == message.getLong(record.limit());
+            world.calls().onSent(
+                user, record, isWithdrawn ? null : Arrays.copyOfRange(command, headLength, command.length));
             at = BitUtil.align(record.limit() + command.length, Long.BYTES);
         }
     }

@@ -149,6 +149,10 @@ public enum FaultKind
     RELEASED_CLIENT,
     /** A call that waits is interrupted. */
     INTERRUPT,
+    /** The callbacks of futures, and the listeners of their client, are late. */
+    CALLBACKS_LATE,
+    /** The endpoints of a client have wrong ids. */
+    WRONG_IDS,
     /** A user is told that the outcome of a command is unknown. */
     UNKNOWN_OUTCOME,
     /** A listener makes a call that would poll or wait. */

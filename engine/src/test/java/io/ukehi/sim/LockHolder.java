@@ -1,23 +1,38 @@
 package io.ukehi.sim;
 
 import io.ukehi.kv.KvClient;
+import io.ukehi.kv.KvLock;
 import io.ukehi.kv.LeaderLease;
 import java.util.List;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 
 /**
- * The part of a {@link Program} that competes for a lock with a {@link LeaderLease}. As {@code ukehi lock} does, it
- * begins work that it cannot stop at once, whenever the lease will last for that long.
+ * The part of a {@link Program} that competes for a lock. With a {@link LeaderLease}, it begins work that it cannot
+ * stop at once whenever the lease will last for that long, as {@code ukehi lock} does. With {@link KvClient#acquire},
+ * it works by its own clock for as long as it was told, whether it polls or not.
  */
 final class LockHolder
 {
     private static final String NAME = "lock";
 
+    /** The store warns of each long lease. The reference keeps the level from being collected. */
+    private static final Logger STORE_LOGGER = Logger.getLogger(KvClient.class.getPackageName());
+
+    static
+    {
+        STORE_LOGGER.setLevel(Level.SEVERE);
+    }
+
     private final Program program;
     private final World world;
     private final List<LockHolder> all;
     private final long leaseNs;
-    /** Null before the first use. */
+    private final boolean hasLease;
+    /** Null before the first use, and without a {@link LeaderLease}. */
     private LeaderLease lease;
+    /** Without a {@link LeaderLease}: the result of the last call. */
+    private KvLock lock;
     private boolean isOfClosedClient;
     private long workEndNs;
     /** When it asked for the lease that it trusts. */
@@ -29,31 +44,19 @@ final class LockHolder
         this.world = program.world;
         this.all = all;
         leaseNs = program.random.between(200 * SimSettings.MS, 3 * world.settings().sessionLimits.timeoutNs());
+        hasLease = program.random.nextInt(3) > 0;
     }
 
     /** Returns whether it trusts the lock now. */
     boolean act(final KvClient store)
     {
-        lease = null == lease || isOfClosedClient ? new LeaderLease(store, NAME, leaseNs) : lease;
-        isOfClosedClient = false;
-        if (!isWorking() && program.happens(20))
+        if (hasLease)
         {
-            // It takes two commands after one with an unknown outcome.
-            program.commands(2, lease::release);
-            return false;
+            useLease(store);
         }
-        final long beganNs = world.timeNs();
-        if (program.commands(1, () -> lease.doWork(program.host.nanoTime())) && world.timeNs() > beganNs &&
-            LeaderLease.NO_TOKEN != lease.token())
+        else
         {
-            // Work that it began before a leap does not count as trust in this lease.
-            workEndNs = world.elapsedTime().leapedNs() < askedNs ? workEndNs : 0;
-            askedNs = beganNs;
-        }
-        final long workNs = program.random.nextLong(leaseNs);
-        if (lease.isHeld(program.host.nanoTime() + workNs) && !program.happens(4))
-        {
-            workEndNs = Math.max(workEndNs, world.timeNs() + workNs);
+            useLock(store);
         }
         if (trusts())
         {
@@ -66,6 +69,44 @@ final class LockHolder
         return trusts();
     }
 
+    /** The lock's end is in cluster time. The time of the entry is at most that of the latest applied one. */
+    private void useLock(final KvClient store)
+    {
+        final long beganNs = world.timeNs();
+        final boolean isAnswered = program.commands(1, 0,
+            () -> lock = null == lock ? store.acquire(NAME, leaseNs) : store.renew(lock, leaseNs));
+        if (isAnswered && null != lock)
+        {
+            askedNs = beganNs;
+            workEndNs = beganNs + (lock.leaseEndTimeNs() - world.users().appliedNs()) * 19 / 20;
+        }
+    }
+
+    private void useLease(final KvClient store)
+    {
+        lease = null == lease || isOfClosedClient ? new LeaderLease(store, NAME, leaseNs) : lease;
+        isOfClosedClient = false;
+        if (!isWorking() && program.happens(20))
+        {
+            // It takes two commands after one with an unknown outcome.
+            program.commands(2, 0, lease::release);
+            return;
+        }
+        final long beganNs = world.timeNs();
+        if (program.commands(1, 1, () -> lease.doWork(program.host.nanoTime())) && world.timeNs() > beganNs &&
+            LeaderLease.NO_TOKEN != lease.token())
+        {
+            // Work that it began before a leap does not count as trust in this lease.
+            workEndNs = world.elapsedTime().leapedNs() < askedNs ? workEndNs : 0;
+            askedNs = beganNs;
+        }
+        final long workNs = program.random.nextLong(leaseNs);
+        if (lease.isHeld(program.host.nanoTime() + workNs) && !program.happens(4))
+        {
+            workEndNs = Math.max(workEndNs, world.timeNs() + workNs);
+        }
+    }
+
     boolean isWorking()
     {
         return world.timeNs() < workEndNs;
@@ -74,7 +115,7 @@ final class LockHolder
     /** A lease runs in cluster time, which may leap after all members were down. Only the token helps then. */
     private boolean trusts()
     {
-        return null != lease && (isWorking() || lease.isHeld(program.host.nanoTime())) &&
+        return (isWorking() || null != lease && lease.isHeld(program.host.nanoTime())) &&
             world.elapsedTime().leapedNs() < askedNs;
     }
 

@@ -106,6 +106,7 @@ abstract class MortalProgram extends WaitingUser implements ReplyListener
 
     final void poll()
     {
+        requestedNs = commands.isEmpty() ? requestedNs : world.timeNs();
         idle(client.poll(this));
     }
 
@@ -128,11 +129,11 @@ abstract class MortalProgram extends WaitingUser implements ReplyListener
     /** Takes the result of an offer. Returns whether the client has accepted the command. */
     final boolean onOffered(final Call call, final long id)
     {
+        requestedNs = world.timeNs();
         if (id > 0)
         {
             // The commands of a named sender outlive its sessions.
             call.sessionId = null == namedCalls ? client.sessionId() : 0;
-            call.dueNs = world.timeNs() + messageTimeoutNs;
             check(null == commands.put(id, call), "a correlation id is given once");
             unsent.add(call);
         }
@@ -147,6 +148,7 @@ abstract class MortalProgram extends WaitingUser implements ReplyListener
         if (onOffered(call, client.offer(key, new UnsafeBuffer(call.command), 0, call.command.length)))
         {
             call.request = null == earlier ? world.keys().newRequest(call.command) : earlier;
+            call.keySessionId = client.sessionId();
             call.beganIndex = world.invariants().committedIndex();
         }
     }
@@ -190,16 +192,14 @@ abstract class MortalProgram extends WaitingUser implements ReplyListener
         check(null != call, "a command ends once");
         if (Outcome.UNKNOWN == outcome)
         {
-            // The client drops a reply that comes after the timeout, and confirms it.
-            call.isHandled |= world.timeNs() >= call.dueNs;
-            // A named sender keeps its commands while it waits for room for its next session.
-            onUnknown(call, null != namedCalls && 0 == client.sessionId());
+            // A named sender keeps its commands while it waits for room for its next session, and ends those with keys.
+            onUnknown(call, null != namedCalls &&
+                (0 == client.sessionId() || null != call.request && call.keySessionId != client.sessionId()));
             return;
         }
 
         final byte[] reply = Calls.bytes(buffer, offset, length);
         say("gets " + code + " at " + index + " for " + call);
-        call.isHandled = true;
         check((Outcome.COMMITTED == outcome) == (ReplyCode.COMMITTED == code || ReplyCode.REPEATED == code),
             "an outcome fits its code");
         if (ReplyCode.COMMITTED == code)
@@ -211,6 +211,7 @@ abstract class MortalProgram extends WaitingUser implements ReplyListener
             onNotApplied(call);
         }
         onEnded(call, code, index, token, reply);
+        call.isHandled = true;
     }
 
     @Override

@@ -46,11 +46,23 @@ final class NamedProgram extends MortalProgram
             if (happens(6))
             {
                 offerWithKey(random.nextBoolean() ? null : world.keys().anyRequest(random));
+                mayLoseSession();
             }
             else
             {
                 offer();
             }
+        }
+    }
+
+    /** The last command does not reach the cluster before the session has expired. */
+    private void mayLoseSession()
+    {
+        if (!commands.isEmpty() && happens(10))
+        {
+            final long lengthNs = settings.sessionLimits.timeoutNs() * 2;
+            host.cut(-1, lengthNs);
+            sleep(lengthNs);
         }
     }
 
@@ -75,6 +87,16 @@ final class NamedProgram extends MortalProgram
 
     private void offer()
     {
+        if (UkehiClient.NAME_LOST == offerNext() && commands.isEmpty())
+        {
+            final Throwable thrown = timed(0, client::sender);
+            check(thrown instanceof SenderException, "a client that has lost its name says why");
+            onLoss(thrown);
+        }
+    }
+
+    private long offerNext()
+    {
         final Call call = newCall();
         call.holder = holder;
         call.isStale = lastNumber > 0 && happens(10);
@@ -84,12 +106,7 @@ final class NamedProgram extends MortalProgram
         {
             lastNumber = Math.max(lastNumber, call.number);
         }
-        else if (UkehiClient.NAME_LOST == id && commands.isEmpty())
-        {
-            final Throwable thrown = timed(0, client::sender);
-            check(thrown instanceof SenderException, "a client that has lost its name says why");
-            onLoss(thrown);
-        }
+        return id;
     }
 
     private void onLoss(final Throwable thrown)
@@ -112,6 +129,12 @@ final class NamedProgram extends MortalProgram
         check((call.isStale ? ReplyCode.REJECTED_NUMBER_USED : ReplyCode.COMMITTED) == code,
             "a command is refused if and only if its number is not above the last one");
         committedCount += call.isStale ? 0 : 1;
+        if (happens(4))
+        {
+            // The listener sends the next order before it has handled this reply.
+            offerNext();
+            client.flush();
+        }
     }
 
     /** An operator's process removes the name, or lists the names. */

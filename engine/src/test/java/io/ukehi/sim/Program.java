@@ -194,7 +194,7 @@ final class Program extends WaitingUser
 
     private void watch()
     {
-        commands(1, () -> watcher.watch(store));
+        commands(1, 0, () -> watcher.watch(store));
     }
 
     private void checkVersion(final Call call, final long version)
@@ -247,24 +247,24 @@ final class Program extends WaitingUser
 
     private boolean command(final Call call, final Runnable body)
     {
-        return commands(List.of(call), body);
+        return commands(List.of(call), 0, body);
     }
 
-    /** Makes a call that sends at most so many commands of the library's choice. Returns whether it has returned. */
-    boolean commands(final int count, final Runnable body)
+    /** Makes a call that sends at most so many commands and reads of the library's. Returns whether it returned. */
+    boolean commands(final int count, final int readCount, final Runnable body)
     {
-        return commands(Stream.generate(() -> new Call(Call.NO_OP, null)).limit(count).toList(), body);
+        return commands(Stream.generate(() -> new Call(Call.NO_OP, null)).limit(count).toList(), readCount, body);
     }
 
     /** Makes a call, and checks how it ends. Only the last command that the client has accepted can be unknown. */
-    private boolean commands(final List<Call> calls, final Runnable body)
+    private boolean commands(final List<Call> calls, final int readCount, final Runnable body)
     {
         final Call call = calls.getFirst();
         final long shutOutBefore = client.stats().sessionsShutOut();
         final long acceptedBefore = client.stats().accepted();
         final boolean isHealthy = isProven;
         unsent.addAll(calls);
-        final Throwable thrown = timed(2 * messageTimeoutNs * calls.size(), body);
+        final Throwable thrown = timed(messageTimeoutNs * (2L * calls.size() + readCount), body);
         final long shutOut = client.stats().sessionsShutOut() - shutOutBefore;
         final int accepted = (int)(client.stats().accepted() - acceptedBefore);
         // The first may be a session from before the call.

@@ -15,7 +15,8 @@ import java.util.List;
  * answers to clients and with the members' tables. {@link Restores} checks owners and lost entries.
  * <p>
  * A client does not learn at which entry it got its answer. So this class demands a key only if no member can have
- * forgotten it by the latest applied entry, under the shortest retention that any member may want.
+ * forgotten it by now, under the shortest retention that any member may want. The customer's own clock decides that,
+ * however cluster time has leapt. For a key that was used again after its retention, cluster time decides.
  */
 final class RequestKeys
 {
@@ -27,6 +28,8 @@ final class RequestKeys
         /** By the clients' wall clock. */
         final long firstSentNs;
 
+        /** When the customer made it, in simulated time. */
+        private final long madeNs;
         private final List<Call> applied = new ArrayList<>();
         /** No member had the key before this cluster time. */
         private long sinceNs = NEVER;
@@ -36,8 +39,9 @@ final class RequestKeys
         private long settledAgeNs = NEVER;
         private boolean isSettledWithoutTime;
 
-        private Request(final RequestKey key, final byte[] command, final long firstSentNs)
+        private Request(final RequestKey key, final byte[] command, final long firstSentNs, final long madeNs)
         {
+            this.madeNs = madeNs;
             this.key = key;
             this.command = command;
             this.firstSentNs = firstSentNs;
@@ -101,7 +105,7 @@ final class RequestKeys
 
     Request newRequest(final byte[] command)
     {
-        requests.add(new Request(nextKey(), command, world.users().epochNs()));
+        requests.add(new Request(nextKey(), command, world.users().epochNs(), world.timeNs()));
         return requests.getLast();
     }
 
@@ -156,7 +160,7 @@ final class RequestKeys
         onTime(call.clusterTimeNs);
         Violation.check(table.usedBytes() < table.terms().limit() - table.terms().limit() / 16,
             "a full table refuses a new key before the state machine sees its command", node.id(), call.index);
-        Violation.check(request.applied.isEmpty() || !isKept(request.applied.getLast().clusterTimeNs),
+        Violation.check(request.applied.isEmpty() || !isKept(request, request.applied.getLast().clusterTimeNs),
             "within the retention, one command of a key is applied", node.id(), call.index);
         request.applied.add(call);
         request.sinceNs = Math.min(request.sinceNs, call.clusterTimeNs);
@@ -179,7 +183,7 @@ final class RequestKeys
         final Request request = call.request;
         final Call before = request.applied.reversed().stream()
             .filter(other -> other.index <= call.beganIndex).findFirst().orElse(null);
-        if (null != before && isKept(before.clusterTimeNs))
+        if (null != before && isKept(request, before.clusterTimeNs))
         {
             user.check(repeats(call, before) ?
                 ReplyCode.REPEATED == code && before.index == index : ReplyCode.REJECTED_KEY_REUSED == code,
@@ -213,16 +217,17 @@ final class RequestKeys
         return null == call.command || Arrays.equals(call.command, applied.command);
     }
 
-    /** Whether every member must still have a key that it got at a cluster time or later. */
-    private boolean isKept(final long sinceNs)
+    /** Whether every member must still have a key that it got at a cluster time or later. Clocks drift by 3 %. */
+    private boolean isKept(final Request request, final long sinceNs)
     {
-        return appliedNs - sinceNs <= least.retentionNs();
+        return (world.timeNs() - request.madeNs) * 21 / 20 <= least.retentionNs() ||
+            appliedNs - sinceNs <= least.retentionNs();
     }
 
     private boolean keepsFate(final Request request, final ReplyCode fate)
     {
         request.fate = null == request.fate ? fate : request.fate;
-        return fate == request.fate || !isKept(request.sinceNs);
+        return fate == request.fate || !isKept(request, request.sinceNs);
     }
 
     /** The cluster can tell the age of a key unless its time is behind the client's clock and the request is slow. */

@@ -2,18 +2,22 @@ package io.ukehi.sim;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ukehi.client.AsyncClient;
+import io.ukehi.client.AsyncSubscription;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvEntry;
 import io.ukehi.kv.KvWatch;
 import io.ukehi.kv.KvWatchListener;
 import io.ukehi.kv.Watches;
+import io.ukehi.push.MessageListener;
 import io.ukehi.push.Position;
 import io.ukehi.push.PushListener;
 import io.ukehi.push.PushSubscription;
 import java.util.List;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * A user's listener for the messages to its sessions, of a topic, or of a watch. It closes its subscription, also in
@@ -88,6 +92,51 @@ final class Subscriber implements PushListener, KvWatchListener
                 NO_TOPIC == topic ? client.receive(this) : client.subscribe(topic, from(), this);
             position = subscription::position;
             closer = subscription::close;
+        }
+    }
+
+    /** Subscribes to the topic, if that is due. A listener that throws ends its subscription before that message. */
+    void lookAfter(final AsyncClient client)
+    {
+        if (isToBeOpened())
+        {
+            final Relay relay = new Relay();
+            final AsyncSubscription subscription = client.subscribe(topic, from(), relay);
+            position = () -> null == relay.afterPresent ? subscription.position() : relay.afterPresent;
+            closer = subscription::close;
+            subscription.ended().exceptionally(thrown ->
+            {
+                onClientClosed();
+                return null;
+            });
+        }
+    }
+
+    /** Passes the calls of an {@link AsyncSubscription} on. */
+    private final class Relay implements MessageListener<byte[]>
+    {
+        /** Null between two messages. */
+        Position afterPresent;
+
+        @Override
+        public void onMessage(final byte[] message, final long index, final Position after)
+        {
+            user.mayThrow(30);
+            afterPresent = after;
+            take(Subscribers.Message.of(index, new UnsafeBuffer(message), 0, message.length));
+            afterPresent = null;
+        }
+
+        @Override
+        public void onMissed(final long fromNumber, final long toNumber)
+        {
+            Subscriber.this.onMissed(fromNumber, toNumber);
+        }
+
+        @Override
+        public void onOtherHistory(final Position refused)
+        {
+            Subscriber.this.onOtherHistory(topic, refused);
         }
     }
 

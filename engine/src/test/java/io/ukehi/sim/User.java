@@ -2,6 +2,7 @@ package io.ukehi.sim;
 
 import io.ukehi.check.History;
 import io.ukehi.client.ClientContext;
+import io.ukehi.internal.client.ClientEndpoint;
 import io.ukehi.internal.client.ContextAccess;
 import io.ukehi.internal.raft.Configuration;
 import java.util.ArrayDeque;
@@ -10,6 +11,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.stream.Collectors;
 import org.agrona.LangUtil;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -62,6 +64,8 @@ abstract class User implements IdleStrategy
     final long tickNs;
     Phase phase = Phase.FAULTS;
     long messageTimeoutNs;
+    /** When it last offered or waited for a command. Only named senders keep this up to date. */
+    long requestedNs;
     /** Calls that the client has accepted, or may accept, and has not sent yet. */
     final ArrayDeque<Call> unsent = new ArrayDeque<>();
     /** What the present client has sent in all its sessions, by sequence; null unless it has a sender's name. */
@@ -107,7 +111,29 @@ abstract class User implements IdleStrategy
     /** Settings for a new client, with the present members, as an operator would give them. */
     final ClientContext context()
     {
-        return context(world.users().someMembers(random), 0 == random.nextInt(4));
+        final ClientContext context = context(world.users().someMembers(random), 0 == random.nextInt(4));
+        if (0 == random.nextInt(8) && 0 != world.users().identity())
+        {
+            // Each address gets the id of the next voter, as if they were swapped, or a name led to any member.
+            final int[] voters = world.users().members().voters();
+            world.hit(FaultKind.WRONG_IDS);
+            context.endpoints(Arrays.stream(endpoints)
+                .mapToObj(id -> voters[(Arrays.binarySearch(voters, id) + 1) % voters.length] + "=" +
+                ClientNetwork.addressOf(id))
+                .collect(Collectors.joining(",")));
+            say("mixes up the ids: " + context.endpoints());
+        }
+        return context;
+    }
+
+    /** Settings as {@code node.client()} makes them. The program relies only on the address of its own member. */
+    final ClientContext contextOfMember()
+    {
+        final int own = world.users().someMembers(random)[0];
+        final ClientContext context = context(new int[]{own}, false);
+        ContextAccess.joinMember.accept(context, ClientEndpoint.ownFirst(
+            own, ClientNetwork.addressOf(own), ClientNetwork.endpoints(world.users().members().members())));
+        return context;
     }
 
     final ClientContext context(final int[] members, final boolean mayNameCluster)
@@ -260,6 +286,7 @@ abstract class User implements IdleStrategy
         final boolean isHealthy = call.isHealthy || Phase.QUIET == phase && world.users().isLongAtRest();
         check(!isHealthy || isShutOut || world.users().isOverloaded(), "a healthy cluster gives no unknown outcome");
         unknown.add(call);
+        call.unknownNs = world.timeNs();
     }
 
     /** What a read that begins now must see. */
@@ -366,7 +393,7 @@ abstract class User implements IdleStrategy
         world.say("user " + number + " " + text);
     }
 
-    /** Only a {@link Program} waits. */
+    /** Only a {@link WaitingUser} waits. */
     @Override
     public void idle(final int workCount)
     {

@@ -36,6 +36,7 @@ final class Users
     private long restNs = Station.NEVER;
     private long overloadEndNs;
     private long leaderAppliedIndex;
+    private long appliedNs;
     /** Null while there is none. */
     private OtherCluster other;
 
@@ -63,12 +64,16 @@ final class Users
         final SenderNames.Name shared = new SenderNames.Name("gateway");
         for (int i = 0; i < named; i++)
         {
-            all.add(new NamedProgram(
-                world, all.size(), i < 2 ? shared : new SenderNames.Name("bridge"), random.split(all.size())));
+            final SenderNames.Name name = i < 2 ? shared : new SenderNames.Name("bridge");
+            all.add(i > 0 && random.nextBoolean() ?
+                new NumberedProgram(world, all.size(), name, random.split(all.size())) :
+                new NamedProgram(world, all.size(), name, random.split(all.size())));
         }
         for (int i = keyed + named; i < settings.senders; i++)
         {
-            all.add(new Sender(world, all.size(), random.split(all.size())));
+            all.add(world.dialect().isKeyValue() && 0 == random.nextInt(3) ?
+                new FutureProgram(world, all.size(), random.split(all.size())) :
+                new Sender(world, all.size(), random.split(all.size())));
         }
         for (int i = hasLock ? 2 : random.nextInt(2); i > 0; i--)
         {
@@ -261,6 +266,7 @@ final class Users
     {
         final Replica replica = node.replica();
         final long index = replica.appliedIndex();
+        appliedNs = Math.max(appliedNs, replica.appliedClusterTimeNs());
         if (node.isLeader() && index != leaderAppliedIndex)
         {
             leaderAppliedIndex = index;
@@ -270,6 +276,12 @@ final class Users
                 onOverload();
             }
         }
+    }
+
+    /** Cluster time of the latest entry that any member has applied. */
+    long appliedNs()
+    {
+        return appliedNs;
     }
 
     /** Commands may find no room for a while. */

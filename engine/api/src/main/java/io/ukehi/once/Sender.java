@@ -31,8 +31,8 @@ public interface Sender
     /**
      * The newest replies to the numbered commands of earlier holders, oldest first. They include every reply that no
      * holder has received and handled, and may include others. The cluster keeps them until this client's first
-     * command, so handle them before you send that. A holder that has reported a command as unknown, and is polled on,
-     * drops the reply when it comes.
+     * command, so handle them before you send that. They also include the reply to a command whose outcome was
+     * reported as unknown, unless that holder has gone on with the same client for a second or more.
      */
     List<NumberedReply> newestReplies();
 

@@ -1,6 +1,9 @@
 package io.ukehi.once;
 
-/** The final outcome of a {@link RequestKey}. It does not change while the cluster keeps the key. */
+/**
+ * The final outcome of a {@link RequestKey}. It does not change while the cluster keeps the key. With security, it says
+ * nothing about the same key of a client with another name in its certificate.
+ */
 public sealed interface Settlement
 {
     /**

@@ -11,7 +11,7 @@ public final class MessagesMissedException extends RuntimeException
     public MessagesMissedException(final long fromNumber, final long toNumber)
     {
         super("the cluster no longer has the messages " + fromNumber + " to " + toNumber + ", which this client has " +
-            "not received: poll more often, or raise ukehi.push.retention");
+            "not received: override onMissed, read faster, or raise ukehi.push.retention");
         this.fromNumber = fromNumber;
         this.toNumber = toNumber;
     }

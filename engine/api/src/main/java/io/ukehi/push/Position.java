@@ -18,6 +18,9 @@ import java.util.HexFormat;
  */
 public record Position(long history, long index, long number)
 {
+    /** The first message of a topic, in any history. */
+    public static final Position FIRST = new Position(0, 0, 1);
+
     /** @throws IllegalArgumentException if the index or the number is negative. */
     public Position
     {

@@ -1,8 +1,8 @@
 package io.ukehi.push;
 
 /**
- * A client's subscription. It moves to each new leader, until you close it or the client. Use it only on the client's
- * thread.
+ * A client's subscription. It moves to each new leader, until you close it or the client. Use that of a
+ * {@code UkehiClient} only on the client's thread.
  */
 public interface PushSubscription extends AutoCloseable
 {
@@ -13,8 +13,10 @@ public interface PushSubscription extends AutoCloseable
     long nextNumber();
 
     /**
-     * The position at which a later subscription to the topic resumes. Inside a listener it points after the current
-     * message. Unlike {@link #nextNumber()}, it names the cluster's history. If the subscription begins with the next
+     * The position at which a later subscription to the topic resumes. Inside a listener of a {@code UkehiClient} it
+     * points after the current message.
+     * <p>
+     * Unlike {@link #nextNumber()}, it names the cluster's history. If the subscription begins with the next
      * message, the position means "from now on" until the leader has answered, so a reader that resumes there can miss
      * messages.
      */

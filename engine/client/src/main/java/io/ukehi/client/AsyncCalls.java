@@ -1,38 +1,32 @@
 package io.ukehi.client;
 
-import io.ukehi.codecs.client.Consistency;
+import io.ukehi.client.AsyncCall.Command;
+import io.ukehi.client.AsyncCall.NameWait;
+import io.ukehi.client.AsyncCall.Query;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
-import io.ukehi.internal.client.Codes;
-import io.ukehi.internal.client.CommandHead;
-import io.ukehi.once.Sender;
-import io.ukehi.raft.ReadConsistency;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Queue;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.Function;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
-import org.agrona.concurrent.NanoClock;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The calls of an {@link AsyncClient} that have not ended. Each is in one of these places:
+ * The duty cycle of an {@link AsyncClient}. It decides whose turn it is, and each {@link ClientCall} decides the rest.
+ * A call that has not ended is in one of these places:
  * <pre>
- *   command:  incoming -&gt; unsent -&gt; sent
- *   query:    incoming -&gt; waits for a command of its thread -&gt; ready -&gt; active
+ *   command:  admission -&gt; unsent -&gt; sent
+ *   query:    admission -&gt; waits for a command of its thread -&gt; ready -&gt; active
  * </pre>
- * Any thread may {@link #add} a call. Only the client's thread uses the other methods. Times are in nanoseconds.
+ * Only the client's thread uses this class, and nothing here waits. Times are in nanoseconds.
  */
 final class AsyncCalls
 {
@@ -46,116 +40,32 @@ final class AsyncCalls
         void onEnd(int length, Runnable completion);
     }
 
-    /** After its end a call keeps neither bytes nor result, because its thread remembers its last command. */
-    static class Call<T>
-    {
-        final int length;
-        final long timeoutNs;
-        final long deadlineNs;
-        /** Whether the caller has chosen the timeout, which then ends the call wherever it is. */
-        final boolean hasOwnTimeout;
-        /** Orders the calls with the same deadline. */
-        long serial;
-        byte[] bytes;
-        /** Null after the end. */
-        CompletableFuture<T> future = new CompletableFuture<>();
-
-        Call(final byte[] bytes, final Timeout timeout)
-        {
-            this.bytes = bytes;
-            length = bytes.length;
-            timeoutNs = timeout.lengthNs;
-            deadlineNs = timeout.deadlineNs;
-            hasOwnTimeout = timeout.isOwn;
-        }
-    }
-
-    /** @param isOwn whether the caller has chosen it, instead of the message timeout. */
-    record Timeout(long lengthNs, long deadlineNs, boolean isOwn)
-    {
-    }
-
-    static final class Command<T> extends Call<T>
-    {
-        final CommandHead head;
-        /** Makes the result, or throws why there is none. */
-        final Function<Ended, T> result;
-        final List<Query> waitingQueries = new ArrayList<>();
-        /** Sessions that the client had opened when it took this command. */
-        long sessionCount;
-        /** The correlation id; 0 until the command is sent. */
-        long id;
-        long sentNs;
-        boolean isCommitted;
-        /** Whether its future is complete, and the callbacks have returned. */
-        volatile boolean isHandled;
-
-        Command(final CommandHead head, final byte[] bytes, final Timeout timeout, final Function<Ended, T> result)
-        {
-            super(bytes, timeout);
-            this.head = head;
-            this.result = result;
-        }
-    }
-
-    /** Waits until the client has its sender's name. */
-    static final class NameWait extends Call<Sender>
-    {
-        NameWait(final Timeout timeout)
-        {
-            super(new byte[0], timeout);
-        }
-    }
-
-    static final class Query extends Call<QueryAnswer>
-    {
-        final ReadConsistency consistency;
-        /** Null if the query waits for no command. */
-        final Command<?> before;
-        /** The id of the current attempt; 0 between two attempts. */
-        long id;
-        /** When the current attempt is given up, or the next one begins. */
-        long dueNs;
-        long tryNs = WaitingCalls.FIRST_TRY_NS;
-        QueryCode refusal = QueryCode.NULL_VAL;
-
-        Query(final byte[] bytes, final Timeout timeout, final ReadConsistency consistency, final Command<?> before)
-        {
-            super(bytes, timeout);
-            this.consistency = consistency;
-            this.before = before;
-        }
-    }
-
     /** Null until the client's thread has opened it. */
     private ClientCore core;
-    private final ClientContext ctx;
-    private final NanoClock clock;
+    private final Admission admission;
+    private final NumberedCalls numbered;
     private final Ends ends;
     private final ReplyListener replyListener = this::onReply;
     private final QueryListener queryListener = this::onAnswer;
-    private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
-    private final Queue<Call<?>> incoming = new ConcurrentLinkedQueue<>();
     private final SequencedSet<Command<?>> unsent = new LinkedHashSet<>();
     private final SequencedMap<Long, Command<?>> sent = new LinkedHashMap<>();
     private final Queue<Query> ready = new ArrayDeque<>();
     private final List<Query> active = new ArrayList<>();
     /** The active queries that have an attempt in flight, by the id of that attempt. */
     private final Long2ObjectHashMap<Query> asked = new Long2ObjectHashMap<>();
-    private long committedNs;
-    /** The calls with their own timeouts, by deadline. */
-    private final NavigableSet<Call<?>> timed = new TreeSet<>((one, other) -> one.deadlineNs == other.deadlineNs ?
-        Long.compare(one.serial, other.serial) : Long.signum(one.deadlineNs - other.deadlineNs));
-    private long serial;
     private final List<NameWait> nameWaits = new ArrayList<>();
-    private final NumberedCalls numbered = new NumberedCalls();
+    private final List<MessageFeed> feeds = new ArrayList<>();
+    /** The calls with their own timeouts, by deadline. */
+    private final NavigableSet<AsyncCall<?>> timed = new TreeSet<>((one, other) ->
+        one.rules.deadlineNs == other.rules.deadlineNs ?
+        Long.compare(one.serial, other.serial) : Long.signum(one.rules.deadlineNs - other.rules.deadlineNs));
+    private long serial;
 
-    AsyncCalls(final ClientContext ctx, final Ends ends)
+    AsyncCalls(final Admission admission, final Ends ends)
     {
-        this.ctx = ctx;
+        this.admission = admission;
         this.ends = ends;
-        clock = ctx.nanoClock();
-        committedNs = clock.nanoTime();
+        numbered = admission.numbered;
     }
 
     /** Before the first {@link #doWork}. */
@@ -172,126 +82,100 @@ final class AsyncCalls
         return bytes;
     }
 
-    void add(final Call<?> call)
-    {
-        incoming.add(call);
-    }
-
-    /** Any thread: a command has found no room. */
-    void onNotAdmitted(final Command<?> command)
-    {
-        numbered.onNotSent(command);
-    }
-
     boolean isEmpty()
     {
-        return incoming.isEmpty() && unsent.isEmpty() && sent.isEmpty() && ready.isEmpty() && active.isEmpty() &&
-            nameWaits.isEmpty();
+        return admission.calls.isEmpty() && unsent.isEmpty() && sent.isEmpty() && ready.isEmpty() &&
+            active.isEmpty() && nameWaits.isEmpty();
     }
 
     int doWork()
     {
-        int workCount = takeIncoming();
-        // The clock is read after the calls were made. With an unlimited timeout, an earlier time would overflow when
-        // it is compared with a deadline.
-        final long nowNs = clock.nanoTime();
+        if (admission.isClosed())
+        {
+            core.session.commands.unhandled.onClosing();
+        }
+        int workCount = takeAdmitted();
+        final long nowNs = core.clock.nanoTime();
+        numbered.holdUnhandled(core.session.commands, nowNs);
         while (!unsent.isEmpty() && offer(unsent.getFirst(), nowNs))
         {
             workCount++;
         }
-        core.session.holdRepliesFrom(numbered.firstUnhandledId());
+        numbered.holdUnhandled(core.session.commands, nowNs);
         for (; !ready.isEmpty() && active.size() < MAX_ACTIVE_QUERIES; workCount++)
         {
-            ready.peek().dueNs = nowNs;
             active.add(ready.remove());
         }
         for (final Query query : active)
         {
             advance(query, nowNs);
         }
+        if (!feeds.isEmpty())
+        {
+            feeds.removeIf(feed -> !feed.doWork(nowNs));
+        }
         workCount += core.poll(replyListener, queryListener, true);
         core.listeners.rethrow();
         // After the poll, so that no call ends whose result has arrived.
-        for (; !timed.isEmpty() && nowNs - timed.first().deadlineNs >= 0; workCount++)
-        {
-            expire(timed.pollFirst());
-        }
-        if (!nameWaits.isEmpty() && nameWaits.removeIf(wait -> advance(wait, nowNs)))
-        {
-            workCount++;
-        }
+        workCount += endWaits(nowNs);
         return workCount + (active.removeIf(query -> null == query.future) ? 1 : 0);
     }
 
-    private int takeIncoming()
+    private int takeAdmitted()
     {
         int count = 0;
-        for (Call<?> call = incoming.poll(); null != call; call = incoming.poll(), count++)
+        for (MessageFeed feed = admission.feeds.poll(); null != feed; feed = admission.feeds.poll(), count++)
+        {
+            feed.start(core.pushes, core.clock.nanoTime());
+            feeds.add(feed);
+        }
+        for (AsyncCall<?> call = admission.calls.poll(); null != call; call = admission.calls.poll(), count++)
         {
             call.serial = serial++;
+            call.rules.start(core);
             if (call.hasOwnTimeout)
             {
                 timed.add(call);
             }
-            if (call instanceof Query query)
+            switch (call)
             {
-                place(query, query.before);
-            }
-            else if (call instanceof Command<?> command)
-            {
-                command.sessionCount = null == core ? 0 : core.stats.sessions;
-                unsent.add(command);
-            }
-            else
-            {
-                nameWaits.add((NameWait)call);
+                case Command<?> command -> unsent.add(command);
+                case Query query -> place(query, query.before);
+                case NameWait wait -> nameWaits.add(wait);
             }
         }
         return count;
     }
 
-    /** Ends a call at its own deadline. */
-    private void expire(final Call<?> call)
+    /** Advances the calls that nothing else would: those at their own deadlines, and those that no reply can reach. */
+    private int endWaits(final long nowNs)
     {
-        if (call instanceof Query query)
+        int count = 0;
+        for (; !timed.isEmpty() && timed.first().rules.isOverdue(nowNs); count++)
         {
-            forgetAttempt(query);
-            end(query, null, Explanations.notAnswered(core, query.refusal, query.timeoutNs));
+            final AsyncCall<?> call = timed.pollFirst();
+            if (call instanceof Query query)
+            {
+                advance(query, nowNs);
+            }
+            else
+            {
+                advance((Command<?>)call, nowNs);
+            }
         }
-        else if (call instanceof Command<?> command && 0 == command.id)
+        for (; core.clusters.isSplit() && !sent.isEmpty(); count++)
         {
-            end(command, null, Explanations.notTaken(core, command.timeoutNs));
+            advance(sent.firstEntry().getValue(), nowNs);
         }
-        else if (call instanceof Command<?> command)
-        {
-            // The session goes on sending it, and holds back reads until its fate is final.
-            core.listeners.forgetEarly(command.id);
-            sent.remove(command.id);
-            end(command, null,
-                new OutcomeUnknownException(command.id, "no reply" + Explanations.within(command.timeoutNs)));
-        }
-    }
-
-    /** Returns whether the call has ended. */
-    private boolean advance(final NameWait wait, final long nowNs)
-    {
-        final HeldName name = core.session.name;
-        core.wantSession();
-        if (name.isReady() || name.isLost())
-        {
-            return end(wait, name, name.isLost() ? name.exception() : null);
-        }
-        if (core.giveUpIfReadOnly())
-        {
-            return end(wait, null, Explanations.readOnly(core));
-        }
-        return nowNs - wait.deadlineNs >= 0 && end(wait, null, Explanations.notConnected(core, ctx, wait.timeoutNs));
+        final boolean isAnyEnded = !nameWaits.isEmpty() && nameWaits.removeIf(
+            wait -> wait.rules.advance(nowNs) && end(wait, core.session.name, wait.rules.failure()));
+        return count + (isAnyEnded ? 1 : 0);
     }
 
     /** Makes a query wait for a command, unless the command is null or committed. */
     private void place(final Query query, final Command<?> before)
     {
-        final Command<?> awaited = null == before || before.isCommitted ? null :
+        final Command<?> awaited = null == before || before.isCommitted() ? null :
             null != before.future ? before : lastOpenBefore(before);
         if (null == awaited)
         {
@@ -299,7 +183,7 @@ final class AsyncCalls
         }
         else
         {
-            awaited.waitingQueries.add(query);
+            awaited.addWaiting(query);
         }
     }
 
@@ -321,48 +205,28 @@ final class AsyncCalls
             // The program has cancelled it.
             return end(command, null, null);
         }
-        if (core.session.shutOuts.isTurnedAwayAfter(command.sessionCount))
-        {
-            return end(command, null, Explanations.turnedAway());
-        }
         final UkehiClientException gap = core.session.isNameLost() ? null : numbered.gapBefore(command);
         if (null != gap)
         {
             return end(command, null, gap);
         }
-        if (command.hasOwnTimeout && nowNs - command.deadlineNs >= 0)
+        if (advance(command, nowNs))
         {
-            return end(command, null, Explanations.notTaken(core, command.timeoutNs));
-        }
-
-        view.wrap(command.bytes);
-        final long id = core.offer(command.head, view, 0, command.length);
-        if (id > 0)
-        {
-            command.id = id;
-            command.sentNs = nowNs;
-            unsent.removeFirst();
-            sent.put(id, command);
-            numbered.onSent(command);
             return true;
         }
-        final UkehiClientException refusal = Explanations.refusal(core, id, command.head.length() + command.length);
-        if (null != refusal)
+        if (command.call.isSent())
         {
-            return end(command, null, refusal);
+            unsent.removeFirst();
+            sent.put(command.call.id, command);
+            numbered.onSent(command);
         }
-        if (core.giveUpIfReadOnly())
-        {
-            return end(command, null, Explanations.readOnly(core));
-        }
-        if (UkehiClient.TWO_CLUSTERS == id)
-        {
-            return end(command, null, new TwoClustersException(core.clusters.split()));
-        }
-        // While the cluster commits the commands before this one, it is only busy.
-        final boolean isStalled = nowNs - committedNs >= ctx.messageTimeoutNs();
-        return nowNs - command.deadlineNs >= 0 && isStalled &&
-            end(command, null, Explanations.notTaken(core, command.timeoutNs));
+        return command.call.isSent();
+    }
+
+    /** For a command without a reply. Returns whether it has failed. */
+    private boolean advance(final Command<?> command, final long nowNs)
+    {
+        return command.call.advance(nowNs) && end(command, null, command.call.failure());
     }
 
     private void onReply(
@@ -376,20 +240,16 @@ final class AsyncCalls
         final int length)
     {
         final Command<?> command = sent.get(correlationId);
-        command.isCommitted = Outcome.UNKNOWN != outcome;
-        committedNs = command.isCommitted ? clock.nanoTime() : committedNs;
-        final Ended ended = new Ended(code, index, token, copy(buffer, offset, length));
-        final Throwable failure = command.isCommitted ?
-            null : Explanations.unknown(core, ctx, correlationId, clock.nanoTime() - command.sentNs);
-        sent.remove(correlationId);
-        complete(command, ended, failure);
+        command.call.outcome = outcome;
+        command.call.advance(core.clock.nanoTime());
+        complete(command, new Ended(code, index, token, copy(buffer, offset, length)));
     }
 
-    private <T> void complete(final Command<T> command, final Ended ended, final Throwable failure)
+    private <T> void complete(final Command<T> command, final Ended ended)
     {
         try
         {
-            end(command, null == failure ? command.result.apply(ended) : null, failure);
+            end(command, command.isCommitted() ? command.result.apply(ended) : null, command.call.failure());
         }
         catch (final CommandRejectedException rejection)
         {
@@ -397,58 +257,21 @@ final class AsyncCalls
         }
     }
 
-    /** Gives up an attempt that is overdue, and begins the next one or ends the query. */
     private void advance(final Query query, final long nowNs)
     {
-        if (null == query.future)
+        final long formerId = query.call.id;
+        // The program may have cancelled it, or its own timeout has ended it while it waited.
+        if (null == query.future || query.future.isDone() || query.call.advance(nowNs))
         {
-            // Its own timeout has ended it while it waited.
-            return;
+            end(query, null, query.call.failure());
         }
-        final boolean isOver = nowNs - query.deadlineNs >= 0 || query.future.isDone();
-        if (!isOver && nowNs - query.dueNs < 0)
+        if (formerId != query.call.id)
         {
-            return;
-        }
-        forgetAttempt(query);
-        if (isOver)
-        {
-            end(query, null, Explanations.notAnswered(core, query.refusal, query.timeoutNs));
-            return;
-        }
-        if (null != core.transport.port.refusal())
-        {
-            end(query, null, Explanations.readOnly(core));
-            return;
-        }
-        view.wrap(query.bytes);
-        final long id = core.offerQuery(Codes.as(Consistency.class, query.consistency.level()),
-            query.consistency.maxLagNs(), UkehiClient.ANY_MEMBER, view, 0, query.length);
-        if (id > 0)
-        {
-            query.id = id;
-            query.dueNs = nowNs + query.tryNs;
-            asked.put(id, query);
-        }
-        else if (UkehiClient.MESSAGE_TOO_LARGE == id)
-        {
-            end(query, null, Explanations.refused(QueryCode.REJECTED_TOO_LARGE));
-        }
-        else if (UkehiClient.TWO_CLUSTERS == id)
-        {
-            end(query, null, new TwoClustersException(core.clusters.split()));
-        }
-    }
-
-    /** The member that was asked may have ended. */
-    private void forgetAttempt(final Query query)
-    {
-        if (0 != query.id)
-        {
-            core.queries.forget(query.id);
-            asked.remove(query.id);
-            query.id = 0;
-            query.tryNs *= 2;
+            asked.remove(formerId);
+            if (0 != query.call.id)
+            {
+                asked.put(query.call.id, query);
+            }
         }
     }
 
@@ -462,39 +285,38 @@ final class AsyncCalls
         final int length)
     {
         final Query query = asked.remove(correlationId);
-        query.id = 0;
-        query.refusal = code;
-        // A member that has refused would only refuse again at once.
-        query.dueNs = clock.nanoTime() + ctx.backoffMinNs() / 4;
-        if (QueryCode.ANSWERED == code)
+        if (query.call.onAnswer(code, buffer, offset, length))
         {
             end(query, new QueryAnswer(index, memberId, copy(buffer, offset, length)), null);
         }
-        else if (Explanations.isFinal(code))
+        else if (query.call.isEnded())
         {
-            end(query, null, Explanations.refused(code, Explanations.failureOf(code, buffer, offset, length)));
+            end(query, null, query.call.failure());
         }
     }
 
-    /** Ends all calls. No more may be added. The cause is null unless the client's thread has failed. */
+    /** Ends all calls and subscriptions, after the admission is closed. The cause is null unless the client failed. */
     void abandon(final Throwable cause)
     {
-        takeIncoming();
         while (!sent.isEmpty())
         {
-            final Map.Entry<Long, Command<?>> first = sent.pollFirstEntry();
-            end(first.getValue(), null, new OutcomeUnknownException(
-                first.getKey(), "the client was closed before the reply came").initCause(cause));
+            final Command<?> first = sent.firstEntry().getValue();
+            end(first, null, new OutcomeUnknownException(
+                first.call.id, "the client was closed before the reply came").initCause(cause));
         }
         final Throwable closed = new UkehiClientException("the client is closed; nothing was applied", cause);
         List.copyOf(unsent).forEach(command -> end(command, null, closed));
         nameWaits.forEach(wait -> end(wait, null, closed));
         active.forEach(query -> end(query, null, closed));
         ready.forEach(query -> end(query, null, closed));
+        admission.calls.forEach(call -> end(call, null, closed));
+        admission.calls.clear();
+        feeds.addAll(admission.feeds);
+        feeds.forEach(feed -> feed.subscription.stop(cause));
     }
 
     /** Ends a call with a failure, or else with its result, unless it has ended. Returns true. */
-    private <T> boolean end(final Call<T> call, final T result, final Throwable failure)
+    private <T> boolean end(final AsyncCall<T> call, final T result, final Throwable failure)
     {
         final CompletableFuture<T> future = call.future;
         if (null == future)
@@ -504,26 +326,40 @@ final class AsyncCalls
         final Runnable completion =
             null == failure ? () -> future.complete(result) : () -> future.completeExceptionally(failure);
         call.future = null;
-        call.bytes = null;
         if (call.hasOwnTimeout)
         {
             timed.remove(call);
         }
         if (call instanceof Command<T> command)
         {
-            if (0 == command.id)
-            {
-                unsent.remove(command);
-                numbered.onNotSent(command);
-            }
-            ends.onEnd(call.length, NumberedCalls.handling(command, completion));
-            command.waitingQueries.forEach(query -> place(query, command));
-            command.waitingQueries.clear();
+            onEnded(command, completion);
+            return true;
+        }
+        if (call instanceof Query query)
+        {
+            query.call.drop();
+        }
+        ends.onEnd(call.length, completion);
+        return true;
+    }
+
+    private void onEnded(final Command<?> command, final Runnable completion)
+    {
+        command.call.drop();
+        if (command.call.isSent())
+        {
+            sent.remove(command.call.id);
         }
         else
         {
-            ends.onEnd(call.length, completion);
+            unsent.remove(command);
+            numbered.onNotSent(command);
         }
-        return true;
+        ends.onEnd(command.length, NumberedCalls.handling(command, completion));
+        if (null != command.waitingQueries)
+        {
+            command.waitingQueries.forEach(query -> place(query, command));
+            command.waitingQueries = null;
+        }
     }
 }

@@ -2,22 +2,26 @@ package io.ukehi.client;
 
 import io.ukehi.internal.client.CommandHead;
 import io.ukehi.internal.client.ContextAccess;
+import io.ukehi.internal.client.PushReceiver;
+import io.ukehi.internal.client.PushSubscriptions;
 import io.ukehi.once.KeyedReply;
 import io.ukehi.once.RequestKey;
 import io.ukehi.once.Sender;
 import io.ukehi.once.Settlement;
+import io.ukehi.push.MessageListener;
+import io.ukehi.push.Position;
+import io.ukehi.push.PushListener;
 import io.ukehi.raft.ReadConsistency;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.LockSupport;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.agrona.DirectBuffer;
-import org.agrona.ErrorHandler;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * A client that any number of threads can share. Its calls return futures.
@@ -41,9 +45,10 @@ import org.agrona.ErrorHandler;
  * <b>Callbacks</b> must be thread-safe: they run on a second thread of the client, or on a thread that attaches one to
  * a completed future or waits for it. If a callback blocks for a second, the client reports its stack to
  * {@link ClientContext#errorHandler()}, and goes on with the others on a new thread. If callbacks together hold up a
- * future for half the message timeout, or keep blocking for two seconds, the client reports that too, and completes the
- * waiting futures in any order. Each callback that waits then has its own thread. After 4,096 platform threads the
- * client starts virtual ones. It counts a call as in flight until its callbacks on a virtual thread have returned.
+ * future for half the message timeout (at least 200 ms), or keep blocking for two seconds, the client reports that too,
+ * and completes the waiting futures in any order. Each callback that waits then has its own thread. After 4,096
+ * platform threads the client starts virtual ones. It counts a call as in flight until its callbacks on a virtual
+ * thread have returned. Before JDK 24, such a callback delays others if it blocks inside {@code synchronized}.
  * <p>
  * <b>Deadlines.</b> A call with a timeout of its own ends by then, whether it waits for room, for a leader or for the
  * reply. The message timeout still limits the wait for the reply to a command that was sent.
@@ -51,11 +56,28 @@ import org.agrona.ErrorHandler;
  * <b>Every future completes.</b> It fails with {@link OutcomeUnknownException} if the command may have been applied.
  * After any other {@link UkehiClientException} the command was not applied. Cancelling a future stops the call only if
  * it has not been sent yet.
+ * <p>
+ * <b>An open client keeps the process alive</b> after the main method has returned, unless a daemon thread has opened
+ * it. It does not if the main method has thrown.
  */
 public final class AsyncClient implements AutoCloseable
 {
-    private static final long MAX_BYTES = 32 * 1024 * 1024;
-    private static final long CLOSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
+    /** What runs the client: its {@link ClientThreads}, or a simulator. Any thread may call these methods. */
+    interface Runner
+    {
+        /** There is a new call, or the client is closed. */
+        void wake();
+
+        /** Whether the caller runs the client or its callbacks. */
+        boolean isOwnThread();
+
+        /** Makes a subscription, and sees to it that its events are delivered. */
+        AsyncSubscription startSubscription();
+
+        boolean hasEnded();
+
+        void awaitEnd() throws InterruptedException;
+    }
 
     static
     {
@@ -63,33 +85,17 @@ public final class AsyncClient implements AutoCloseable
     }
 
     private final ClientContext ctx;
-    /** Null until the client's thread has opened it. */
-    private volatile ClientCore core;
-    private final ErrorHandler errors;
-    private final Callbacks callbacks;
-    private final AsyncCalls calls;
-    private final Thread thread = new Thread(this::run, "ukehi-client");
-    private final ThreadLocal<AsyncCalls.Command<?>> lastCommand = new ThreadLocal<>();
-    private final int maxCount;
-    private final long timeoutNs;
-    /** Guards the room, and makes sure that no call is added after the end. */
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition hasRoom = lock.newCondition();
-    private int count;
-    private long bytes;
-    private volatile boolean isClosed;
+    private final Admission admission;
+    private final Runner runner;
+    private final ThreadLocal<AsyncCall.Command<?>> lastCommand = new ThreadLocal<>();
+    private final long messageTimeoutNs;
 
-    private AsyncClient(final ClientCore core, final ClientContext ctx)
+    AsyncClient(final ClientContext ctx, final Function<Admission, Runner> start)
     {
-        this.core = core;
         this.ctx = ctx;
-        thread.setDaemon(thread.isDaemon() || ctx.isDaemon);
-        maxCount = ctx.maxOutstanding();
-        timeoutNs = ctx.messageTimeoutNs();
-        errors = null == ctx.errorHandler() ? Throwable::printStackTrace : ctx.errorHandler();
-        callbacks = new Callbacks(errors, this::free, timeoutNs,
-            new CallbackThreads(CallbackThreads.MAX_PLATFORM_THREADS));
-        calls = new AsyncCalls(ctx, callbacks::add);
+        messageTimeoutNs = ctx.messageTimeoutNs();
+        admission = new Admission(ctx.maxOutstanding());
+        runner = start.apply(admission);
     }
 
     /** Opens a client and waits until it has found a leader. Throws what {@link UkehiClient#connect} throws. */
@@ -98,9 +104,7 @@ public final class AsyncClient implements AutoCloseable
         final UkehiClient connected = UkehiClient.connect(ctx);
         try
         {
-            final AsyncClient client = new AsyncClient(connected.core, ctx);
-            client.thread.start();
-            return client;
+            return new AsyncClient(ctx, admission -> new ClientThreads(ctx, admission, connected.core).start());
         }
         catch (final Throwable ex)
         {
@@ -118,9 +122,8 @@ public final class AsyncClient implements AutoCloseable
      */
     public static AsyncClient open(final ClientContext ctx)
     {
-        final AsyncClient client = new AsyncClient(null, ctx.copy().conclude());
-        client.thread.start();
-        return client;
+        final ClientContext own = ctx.copy().conclude();
+        return new AsyncClient(own, admission -> new ClientThreads(own, admission, null).start());
     }
 
     /**
@@ -132,13 +135,13 @@ public final class AsyncClient implements AutoCloseable
      */
     public CompletableFuture<CommandReply> submit(final byte[] command)
     {
-        return add(CommandHead.PLAIN, command.clone(), messageTimeout(), Ended::command);
+        return add(CommandHead.PLAIN, command.clone(), null, Ended::command);
     }
 
     /** As {@link #submit(byte[])}. */
     public CompletableFuture<CommandReply> submit(final DirectBuffer buffer, final int offset, final int length)
     {
-        return add(CommandHead.PLAIN, AsyncCalls.copy(buffer, offset, length), messageTimeout(), Ended::command);
+        return add(CommandHead.PLAIN, AsyncCalls.copy(buffer, offset, length), null, Ended::command);
     }
 
     /**
@@ -157,7 +160,7 @@ public final class AsyncClient implements AutoCloseable
      */
     public CompletableFuture<KeyedReply> submit(final RequestKey key, final byte[] command)
     {
-        return add(CommandHead.of(key), command.clone(), messageTimeout(), Ended::keyed);
+        return add(CommandHead.of(key), command.clone(), null, Ended::keyed);
     }
 
     /** As {@link #submit(RequestKey, byte[])}, with a timeout as in {@link #submit(byte[], Duration)}. */
@@ -169,13 +172,13 @@ public final class AsyncClient implements AutoCloseable
     /** As {@link UkehiClient#settle(RequestKey)}, for a key that was first sent within the retention. */
     public CompletableFuture<Settlement> settle(final RequestKey key)
     {
-        return add(CommandHead.settling(key, null), new byte[0], messageTimeout(), Ended::settlement);
+        return add(CommandHead.settling(key, null), new byte[0], null, Ended::settlement);
     }
 
     /** As {@link UkehiClient#settle(RequestKey, Instant)}. */
     public CompletableFuture<Settlement> settle(final RequestKey key, final Instant firstSentAt)
     {
-        return add(CommandHead.settling(key, Objects.requireNonNull(firstSentAt)), new byte[0], messageTimeout(),
+        return add(CommandHead.settling(key, Objects.requireNonNull(firstSentAt)), new byte[0], null,
             Ended::settlement);
     }
 
@@ -198,7 +201,7 @@ public final class AsyncClient implements AutoCloseable
     public CompletableFuture<CommandReply> submit(final long number, final byte[] command)
     {
         checkNamed();
-        return add(CommandHead.of(number), command.clone(), messageTimeout(), Ended::command);
+        return add(CommandHead.of(number), command.clone(), null, Ended::command);
     }
 
     /** As {@link #submit(long, byte[])}, with a timeout as in {@link #submit(byte[], Duration)}. */
@@ -217,9 +220,9 @@ public final class AsyncClient implements AutoCloseable
     public CompletableFuture<Sender> sender()
     {
         checkNamed();
-        final AsyncCalls.NameWait call = new AsyncCalls.NameWait(timeout(ctx.connectTimeoutNs(), false));
+        final AsyncCall.NameWait call = new AsyncCall.NameWait();
         final CompletableFuture<Sender> future = call.future;
-        admit(call);
+        admit(call, ctx.connectTimeoutNs());
         return future;
     }
 
@@ -240,215 +243,130 @@ public final class AsyncClient implements AutoCloseable
      */
     public CompletableFuture<QueryAnswer> query(final ReadConsistency consistency, final byte[] query)
     {
-        return query(consistency, query, messageTimeout());
+        return ask(consistency, query, null);
     }
 
     /** As {@link #query(ReadConsistency, byte[])}, with a timeout for the whole call. */
     public CompletableFuture<QueryAnswer> query(
         final ReadConsistency consistency, final byte[] query, final Duration timeout)
     {
-        return query(consistency, query, own(timeout));
+        return ask(consistency, query, own(timeout));
     }
 
-    private CompletableFuture<QueryAnswer> query(
-        final ReadConsistency consistency, final byte[] query, final AsyncCalls.Timeout timeout)
+    /**
+     * Receives the messages that the state machine sends to this client's session, from the first one on. If the
+     * session is lost, those of the next one follow. There is one such subscription; another call ends the earlier one.
+     *
+     * @throws UkehiClientException if the client is closed.
+     */
+    public AsyncSubscription receive(final MessageListener<byte[]> listener)
     {
-        final AsyncCalls.Command<?> before =
-            ReadConsistency.Level.STALE == consistency.level() ? null : lastCommand.get();
-        final AsyncCalls.Query call = new AsyncCalls.Query(query.clone(), timeout, consistency, before);
+        return listen(Position.FIRST, listener, PushSubscriptions::toSession);
+    }
+
+    /**
+     * Receives the messages that the state machine publishes on a topic.
+     *
+     * @param from {@link Position#FIRST}, the position of an earlier subscription, or {@link Position#ofIndex}. To get
+     *             all messages after a reply or an answer, begin at its index plus 1.
+     * @throws UkehiClientException if the client is closed.
+     */
+    public AsyncSubscription subscribe(final long topic, final Position from, final MessageListener<byte[]> listener)
+    {
+        return listen(from, listener, (pushes, feed) -> pushes.toTopic(topic, from, 0, new byte[0], feed));
+    }
+
+    private AsyncSubscription listen(
+        final Position from,
+        final MessageListener<byte[]> listener,
+        final BiFunction<PushSubscriptions, PushListener, PushReceiver> opener)
+    {
+        Objects.requireNonNull(from, "from");
+        Objects.requireNonNull(listener, "listener");
+        final AsyncSubscription subscription = runner.startSubscription();
+        if (!admission.admit(new MessageFeed(subscription, from, listener, opener)))
+        {
+            subscription.close();
+            throw Explanations.closed();
+        }
+        runner.wake();
+        return subscription;
+    }
+
+    /** @param timeout the call's own; null for the message timeout. */
+    private CompletableFuture<QueryAnswer> ask(
+        final ReadConsistency consistency, final byte[] query, final Duration timeout)
+    {
+        final ReadCall read = new ReadCall().wrap(UkehiClient.levelOf(consistency), consistency.maxLagNs(),
+            UkehiClient.ANY_MEMBER, new UnsafeBuffer(query.clone()), 0, query.length);
+        final AsyncCall.Query call = new AsyncCall.Query(read, query.length, null != timeout,
+            ReadConsistency.Level.STALE == consistency.level() ? null : lastCommand.get());
         final CompletableFuture<QueryAnswer> future = call.future;
-        admit(call);
+        admit(call, nanos(timeout));
         return future;
     }
 
+    /** @param timeout the call's own; null for the message timeout. */
     private <T> CompletableFuture<T> add(
-        final CommandHead head, final byte[] bytes, final AsyncCalls.Timeout timeout, final Function<Ended, T> result)
+        final CommandHead head, final byte[] bytes, final Duration timeout, final Function<Ended, T> result)
     {
-        final AsyncCalls.Command<T> call = new AsyncCalls.Command<>(head, bytes, timeout, result);
+        final CommandCall command =
+            new CommandCall(null == timeout ? CommandCall.Limit.UNTIL_SENT_IF_STALLED : CommandCall.Limit.WHOLE_CALL);
+        final AsyncCall.Command<T> call = new AsyncCall.Command<>(
+            command.wrap(head, new UnsafeBuffer(bytes), 0, bytes.length), bytes.length, null != timeout, result);
         final CompletableFuture<T> future = call.future;
-        if (admit(call))
+        if (admit(call, nanos(timeout)))
         {
             lastCommand.set(call);
         }
         return future;
     }
 
-    private AsyncCalls.Timeout messageTimeout()
+    private static Duration own(final Duration timeout)
     {
-        return timeout(timeoutNs, false);
+        return Objects.requireNonNull(timeout, "timeout");
     }
 
-    /** Deadlines are compared by their difference, so a timeout counts as 73 years at most. */
-    private AsyncCalls.Timeout own(final Duration timeout)
+    /** Deadlines are compared by their difference, so a call's own timeout counts as 73 years at most. */
+    private long nanos(final Duration timeout)
     {
-        return timeout(Math.clamp(TimeUnit.NANOSECONDS.convert(timeout), 0, Long.MAX_VALUE / 4), true);
-    }
-
-    private AsyncCalls.Timeout timeout(final long lengthNs, final boolean isOwn)
-    {
-        return new AsyncCalls.Timeout(lengthNs, ctx.nanoClock().nanoTime() + lengthNs, isOwn);
+        return null == timeout ?
+            messageTimeoutNs : Math.clamp(TimeUnit.NANOSECONDS.convert(timeout), 0, Long.MAX_VALUE / 4);
     }
 
     /** Hands a call to the client's thread, or fails its future and returns false. */
-    private boolean admit(final AsyncCalls.Call<?> call)
+    private boolean admit(final AsyncCall<?> call, final long timeoutNs)
     {
-        final UkehiClientException refusal;
-        lock.lock();
-        try
-        {
-            refusal = awaitRoom(call.timeoutNs);
-            if (null == refusal)
-            {
-                calls.add(call);
-                count++;
-                bytes += call.length;
-            }
-            else if (call instanceof AsyncCalls.Command<?> command)
-            {
-                calls.onNotAdmitted(command);
-            }
-        }
-        finally
-        {
-            lock.unlock();
-        }
+        call.rules.begin(ctx.nanoClock().nanoTime(), timeoutNs);
+        final UkehiClientException refusal = admission.admit(call, runner.isOwnThread());
         if (null != refusal)
         {
             call.future.completeExceptionally(refusal);
             return false;
         }
-        wake();
+        runner.wake();
         return true;
-    }
-
-    /** Returns null if there is room, or else why the call cannot be taken. */
-    private UkehiClientException awaitRoom(final long waitNs)
-    {
-        // The client's threads make the room, so they cannot wait for it.
-        final boolean isCallback = isOwnThread();
-        final int factor = isCallback ? 2 : 1;
-        long leftNs = isCallback ? 0 : waitNs;
-        while (!isClosed && (count >= factor * maxCount || bytes >= factor * MAX_BYTES))
-        {
-            if (leftNs <= 0)
-            {
-                return new ClientTimeoutException("no room for the call" +
-                    (isCallback ? " of a callback" : Explanations.within(waitNs)) + ": " + count + " calls with " +
-                    bytes + " bytes are in flight (" + ClientContext.MAX_OUTSTANDING_PROP_NAME + ")");
-            }
-            try
-            {
-                leftNs = hasRoom.awaitNanos(leftNs);
-            }
-            catch (final InterruptedException ex)
-            {
-                Thread.currentThread().interrupt();
-                return new UkehiClientException("interrupted while waiting for room; nothing was applied", ex);
-            }
-        }
-        return isClosed ? new UkehiClientException("the client is closed") : null;
-    }
-
-    private boolean isOwnThread()
-    {
-        return callbacks.isCurrentThread() || Thread.currentThread() == thread;
-    }
-
-    private void free(final int length)
-    {
-        lock.lock();
-        count--;
-        bytes -= length;
-        hasRoom.signalAll();
-        lock.unlock();
-    }
-
-    private void refuseCalls()
-    {
-        lock.lock();
-        isClosed = true;
-        hasRoom.signalAll();
-        lock.unlock();
-    }
-
-    private void wake()
-    {
-        if (null != core)
-        {
-            core.transport.port.wake();
-        }
-        // With the media driver of another process, the idle strategy parks the thread.
-        LockSupport.unpark(thread);
-    }
-
-    private void run()
-    {
-        Throwable failure = null;
-        try
-        {
-            if (null == core)
-            {
-                core = (null == ctx.sender() ? UkehiClient.openForQueries(ctx) : UkehiClient.open(ctx)).core;
-            }
-            calls.start(core);
-            while (!isClosed && cycle())
-            {
-                callbacks.watch(System.nanoTime());
-            }
-            final long deadlineNs = System.nanoTime() + CLOSE_TIMEOUT_NS;
-            while (!calls.isEmpty() && System.nanoTime() - deadlineNs < 0 && cycle())
-            {
-                callbacks.watch(System.nanoTime());
-            }
-        }
-        catch (final Throwable ex)
-        {
-            failure = ex;
-        }
-        refuseCalls();
-        calls.abandon(failure);
-        try
-        {
-            if (null != core)
-            {
-                core.close();
-            }
-        }
-        finally
-        {
-            callbacks.finish();
-        }
-        if (null != failure)
-        {
-            errors.onError(failure);
-        }
-    }
-
-    /** Returns false if the client cannot go on: the program has closed its Aeron client, or interrupts this thread. */
-    private boolean cycle()
-    {
-        core.idleStrategy.idle(calls.doWork());
-        return !core.isClosed() && !Thread.interrupted();
     }
 
     /** Whether the client takes no more calls, because it was closed or has failed. */
     public boolean isClosed()
     {
-        return isClosed;
+        return admission.isClosed();
     }
 
-    /** Returns the thread that ends when the client is closed. */
-    private Thread beginClose()
+    /** Returns what tells whether the client has ended. */
+    private BooleanSupplier beginClose()
     {
-        refuseCalls();
-        wake();
-        return thread;
+        admission.close();
+        runner.wake();
+        return runner::hasEnded;
     }
 
     /**
-     * Stops accepting calls, waits up to 5 s for those in flight, fails the rest, and frees the client's resources. It
-     * then waits up to 2 s more for callbacks. All futures are complete when this method returns, unless callbacks
-     * block, a callback has called it, or the thread is interrupted. Further calls have no effect.
+     * Stops accepting calls, waits up to 5 s for those in flight, fails the rest, ends the subscriptions, and frees
+     * the client's resources. It then waits up to 2 s more for callbacks, and 1 s for listeners. All futures are
+     * complete when this method returns, unless callbacks or listeners block, one of them has called it, or the thread
+     * is interrupted. Further calls have no effect.
      */
     @Override
     public void close()
@@ -456,9 +374,9 @@ public final class AsyncClient implements AutoCloseable
         beginClose();
         try
         {
-            if (!isOwnThread())
+            if (!runner.isOwnThread())
             {
-                thread.join();
+                runner.awaitEnd();
             }
         }
         catch (final InterruptedException ex)

@@ -58,7 +58,7 @@ public final class ClientContext
         ContextAccess.ports = (ctx, ports) -> ((ClientContext)ctx).ports = ports;
         ContextAccess.hasIdleStrategy = ctx -> ((ClientContext)ctx).hasIdleStrategy();
         ContextAccess.copy = ctx -> ((ClientContext)ctx).copy();
-        ContextAccess.makeDaemon = ctx -> ((ClientContext)ctx).isDaemon = true;
+        ContextAccess.joinMember = (ctx, endpoints) -> ((ClientContext)ctx).joinMember(endpoints);
     }
 
     /** Each constant of a setting adds itself to this list. */
@@ -460,8 +460,8 @@ public final class ClientContext
     private boolean needsOwnDriver;
     private boolean tellsEndpointCount = true;
     private String sender;
-    /** If false, the thread of an {@link AsyncClient} is a daemon only if the thread that opens it is one. */
-    boolean isDaemon;
+    /** Whether this is a member's own client. Only the first endpoint, that of this member, is certain then. */
+    boolean isOfMember;
 
     /** Reads settings from system properties and the environment. */
     public ClientContext()
@@ -635,6 +635,13 @@ public final class ClientContext
             termLength(), fragmentLimit(), isSecured() ? securityDirectoryName() : null);
     }
 
+    /** The client belongs to the member's cluster, whatever properties and the environment say for other clients. */
+    private void joinMember(final String ownFirst)
+    {
+        isOfMember = true;
+        endpoints(ownFirst).tellsEndpointCount(false).clusterIdentity("");
+    }
+
     private boolean hasIdleStrategy()
     {
         return defaultIdleStrategy != idleStrategy;
@@ -652,7 +659,7 @@ public final class ClientContext
         copy.idleStrategy = hasIdleStrategy() ? idleStrategy : copy.idleStrategy;
         copy.tellsEndpointCount = tellsEndpointCount;
         copy.sender = sender;
-        copy.isDaemon = isDaemon;
+        copy.isOfMember = isOfMember;
         return copy;
     }
 

@@ -46,6 +46,9 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
 
     final ClientStats stats = new ClientStats();
     final Listeners listeners = new Listeners();
+    final ClientContext ctx;
+    final NanoClock clock;
+    final long messageTimeoutNs;
     final ClientTransport transport;
     final Members members;
     final RequestPublisher requests;
@@ -62,7 +65,8 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
     int maxCommandLength = Integer.MAX_VALUE - RequestPublisher.COMMAND_OVERHEAD;
     /** Groups in each member; 0 if the members that have answered do not say, -1 if none has answered. */
     int groupCount = -1;
-    private final NanoClock clock;
+    /** When a call last got a reply, or the client was opened. */
+    long committedNs;
     private final CompiledApart readPort = new CompiledApart(nowNs -> readPort());
     private final CompiledApart runParts = new CompiledApart(this::doWork);
     /** The thread that polls or waits; null while none does. */
@@ -82,10 +86,17 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
     ClientCore(final ClientContext ctx, final boolean isSessionWanted)
     {
         this.isSessionWanted = isSessionWanted;
+        this.ctx = ctx;
         clock = ctx.nanoClock();
         final long nowNs = clock.nanoTime();
+        committedNs = nowNs;
+        messageTimeoutNs = ctx.messageTimeoutNs();
         transport = new ClientTransport(ctx.linkSettings(), ctx.clusterId(), ctx.groupId(), stats.dropped, this, nowNs);
         members = transport.members;
+        if (ctx.isOfMember)
+        {
+            members.configureOnlyFirst();
+        }
         requests = transport.requests;
         idleStrategy = transport.port.idleStrategy();
         try
@@ -101,7 +112,7 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
         }
         catch (final Throwable ex)
         {
-            // Also after an Error, or the threads of the media driver would keep the process alive.
+            // Also after an Error, or the link to the media driver would keep the process alive.
             transport.close();
             throw ex;
         }
@@ -182,24 +193,46 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
         return leader.isFound() ? leader.member().keysAndNames : null;
     }
 
+    /** The program offers a command, or a query that waits for commands with an unknown outcome. */
+    void onOffer()
+    {
+        final UnhandledReplies unhandled = session.commands.unhandled;
+        if (!listeners.isPolling())
+        {
+            unhandled.onCall();
+        }
+        if (unhandled.hasUnknown())
+        {
+            unhandled.onRequest(clock.nanoTime());
+        }
+    }
+
     /** The client needs its session now, although it has no command yet. */
     void wantSession()
     {
         isSessionWanted = !session.isNameLost();
     }
 
-    /**
-     * Whether the members give this client no session. If so, the client stops waiting for one, so that it can still
-     * read.
-     */
-    boolean giveUpIfReadOnly()
+    /** Why no call can succeed: the client is closed, the members refuse it, or they are split. Otherwise null. */
+    UkehiClientException refusal()
     {
-        final boolean isReadOnly = transport.port.isReadOnly();
-        if (isReadOnly)
+        return isClosed ? Explanations.closed() :
+            null != transport.port.refusal() ? Explanations.readOnly(this) :
+            clusters.isSplit() ? new TwoClustersException(clusters.split()) : null;
+    }
+
+    /**
+     * As {@link #refusal()}, for a call that needs a session. If the members give this client none, it stops waiting
+     * for one, so that it can still read.
+     */
+    UkehiClientException writeRefusal()
+    {
+        if (isClosed || !transport.port.isReadOnly())
         {
-            isSessionWanted = session.isOpen();
+            return refusal();
         }
-        return isReadOnly;
+        isSessionWanted = session.life.isOpen();
+        return Explanations.readOnly(this);
     }
 
     boolean isClosed()
@@ -209,7 +242,7 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
 
     boolean isConnected()
     {
-        return !isClosed && leader.isFound() && (session.isOpen() || !isSessionWanted);
+        return !isClosed && leader.isFound() && (session.life.isOpen() || !isSessionWanted);
     }
 
     /** Why no command can be sent to a leader. */
@@ -221,7 +254,8 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
         }
         if (leader.isFound())
         {
-            return session.isRefused() ? UkehiClient.SESSION_LIMIT : UkehiClient.NOT_CONNECTED;
+            return session.life.is(SessionLifecycle.State.REFUSED) ?
+                UkehiClient.SESSION_LIMIT : UkehiClient.NOT_CONNECTED;
         }
         return leader.absence();
     }
@@ -278,7 +312,7 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
             else
             {
                 isClosed = true;
-                session.disown();
+                session.life.disown();
                 work += queries.abandon() + session.lose();
             }
         }
@@ -296,8 +330,9 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
     /** Sends what was offered; returns how many commands. */
     int flush()
     {
-        return isConnected() && transport.requests.goOn(leader.member()) && session.isDue() ?
-            session.flush(clock.nanoTime()) : 0;
+        final boolean isSending = isConnected() && transport.requests.goOn(leader.member());
+        return isSending && session.life.isOpen() && session.commands.isDue() ?
+            session.commands.flush(clock.nanoTime()) : 0;
     }
 
     /** If a listener calls this, it takes effect at the end of the poll. */
@@ -309,7 +344,7 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
             return;
         }
         isCloseAsked = false;
-        session.disown();
+        session.life.disown();
         // A program often closes its client on a thread that it has interrupted, which could not wait for anything.
         final boolean isInterrupted = Thread.interrupted();
         try
@@ -335,18 +370,7 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
     {
         if (isClosed)
         {
-            throw new UkehiClientException("the client is closed");
-        }
-    }
-
-    /** Throws if the client is closed, the members refuse it, or they belong to different clusters. */
-    void checkUsable()
-    {
-        checkOpen();
-        Explanations.checkAdmitted(this);
-        if (clusters.isSplit())
-        {
-            throw new TwoClustersException(clusters.split());
+            throw Explanations.closed();
         }
     }
 
@@ -378,7 +402,7 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
 
     int outstandingCount()
     {
-        return session.size() - listeners.forgottenCount();
+        return session.commands.size() - listeners.forgottenCount();
     }
 
     int leaderId()
@@ -400,9 +424,9 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
         // Until all members have answered, the leader may be a stray member of another cluster.
         final boolean isLed = leader.isFound() && clusters.isSettled();
         pushes.identity(isLed ? leader.member().identity : 0);
-        work += pushes.doWork(isLed ? stats.connects : 0, session.id(), nowNs);
+        work += pushes.doWork(isLed ? stats.connects : 0, session.life.id(), nowNs);
         work += session.checkTimeouts(nowNs);
-        if (session.isGone() || session.isDrained(pushes, nowNs))
+        if (session.life.isGone() || session.isDrained(pushes, nowNs))
         {
             sayGoodbye(1);
             work += loseSession(nowNs);
@@ -416,8 +440,8 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
     /** The session has ended. Unanswered commands end as unknown, and late messages to the old id are ignored. */
     private int loseSession(final long nowNs)
     {
-        session.disown();
-        stats.sessionsLost += session.isGivenUp() ? 0 : 1;
+        session.life.disown();
+        stats.sessionsLost += session.life.isGivenUp() ? 0 : 1;
         if (session.shutOuts.isShutOut())
         {
             stats.sessionsShutOut++;
@@ -505,6 +529,15 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
             {
                 takeCommandLength();
             }
+            correctIds();
+        }
+    }
+
+    private void correctIds()
+    {
+        if (!clusters.isSplit() && members.correctIds(clock.nanoTime()))
+        {
+            leader.reconnect(null, clock.nanoTime());
         }
     }
 
@@ -547,7 +580,7 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
     public void onSessionOpened(final SessionOpenedDecoder opened, final int image)
     {
         leader.onHeard(image);
-        if (leader.isFrom(image) && !session.isOpen() && !session.onOpened(opened))
+        if (leader.isFrom(image) && !session.life.isOpen() && !session.onOpened(opened))
         {
             leader.search(null, clock.nanoTime());
         }
@@ -557,7 +590,7 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
     public void onSenderOpened(final SenderOpenedDecoder opened, final int image)
     {
         leader.onHeard(image);
-        if (leader.isFrom(image) && !session.isOpen())
+        if (leader.isFrom(image) && !session.life.isOpen())
         {
             session.onSenderOpened(opened, clock.nanoTime());
         }
@@ -577,7 +610,7 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
             if (null != session.name)
             {
                 // An overtaken session is still there, with its locks.
-                session.disown();
+                session.life.disown();
                 sayGoodbye(1);
             }
             loseSession(clock.nanoTime());
@@ -641,6 +674,7 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
             members.onReport(from.identity, report.index(), report.endpoints(), clock.nanoTime());
             leader.onMembers();
             clusters.compare();
+            correctIds();
         }
     }
 

@@ -32,8 +32,9 @@ final class Explanations
         return " within " + timeoutNs / 1_000_000 + " ms";
     }
 
-    static UkehiClientException notConnected(final ClientCore core, final ClientContext ctx, final long timeoutNs)
+    static UkehiClientException notConnected(final ClientCore core, final long timeoutNs)
     {
+        final ClientContext ctx = core.ctx;
         final boolean isLed = Arrays.stream(core.members.all()).anyMatch(member -> ConnectCode.OK == member.answer);
         return new ClientTimeoutException((isLed ? "no session in" : "no leader of") + " cluster " + ctx.clusterId() +
             ", group " + ctx.groupId() + within(timeoutNs) + ":" + absence(core));
@@ -93,7 +94,7 @@ final class Explanations
 
     private static String obstacle(final ClientCore core)
     {
-        final ReplyCode code = core.session.obstacle();
+        final ReplyCode code = core.session.commands.obstacle();
         return null == code ? "" : switch (code)
         {
             case REJECTED_STORAGE ->
@@ -117,13 +118,9 @@ final class Explanations
             "sessions and commands need the role write: " + RAISE + ", or open it with openForQueries" + keys(core));
     }
 
-    /** Throws if the members refuse the client, so that a call need not wait for its timeout. */
-    static void checkAdmitted(final ClientCore core)
+    static UkehiClientException closed()
     {
-        if (null != core.transport.port.refusal())
-        {
-            throw readOnly(core);
-        }
+        return new UkehiClientException("the client is closed");
     }
 
     /** Why a client cannot find a leader, if that is not the cluster's fault; empty otherwise. */
@@ -143,9 +140,9 @@ final class Explanations
             ReplyCode.REJECTED_TOO_LARGE, "a command of " + length + " bytes is longer than " + core.maxCommandLength);
     }
 
-    static UkehiClientException unknown(
-        final ClientCore core, final ClientContext ctx, final long correlationId, final long waitedNs)
+    static UkehiClientException unknown(final ClientCore core, final long correlationId, final long waitedNs)
     {
+        final ClientContext ctx = core.ctx;
         final String refusal = core.transport.port.refusal();
         if (null != refusal || core.transport.port.isReadOnly())
         {
@@ -223,7 +220,7 @@ final class Explanations
 
     private static String absence(final ClientCore core)
     {
-        return !core.session.isRefused() ? pending(core) + members(core) :
+        return !core.session.life.is(SessionLifecycle.State.REFUSED) ? pending(core) + members(core) :
             " the leader has no room for another session: close clients, or raise ukehi.session.limit or the " +
             "members' heap";
     }

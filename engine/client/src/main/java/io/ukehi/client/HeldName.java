@@ -1,9 +1,11 @@
 package io.ukehi.client;
 
+import io.ukehi.codecs.client.Availability;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.codecs.client.ReplyRecordDecoder;
 import io.ukehi.codecs.client.SenderCode;
 import io.ukehi.codecs.client.SenderOpenedDecoder;
+import io.ukehi.internal.client.CommandHead;
 import io.ukehi.internal.client.Member;
 import io.ukehi.internal.client.RequestPublisher;
 import io.ukehi.once.NumberedReply;
@@ -22,12 +24,11 @@ import org.agrona.DirectBuffer;
  * <p>
  * Owned by the thread that uses the client, except for the methods of {@link Sender}.
  */
-final class HeldName implements Sender
+final class HeldName implements Sender, Naming
 {
     private static final String AGAIN = ": connect again, and continue after the last applied number";
 
-    final SentNumbers numbers;
-
+    private final SentNumbers numbers;
     private final String name;
     private final long holderId;
     private long expectedHolderId;
@@ -85,8 +86,8 @@ final class HeldName implements Sender
         return 0 != sessionId;
     }
 
-    /** Whether replies of earlier holders are still to come. */
-    boolean isInheriting()
+    @Override
+    public boolean isInheriting()
     {
         return nextInherited <= lastInherited;
     }
@@ -97,9 +98,16 @@ final class HeldName implements Sender
         return wasTaken() && !isInheriting() && !isLost();
     }
 
-    boolean isLost()
+    @Override
+    public boolean isLost()
     {
         return null != loss;
+    }
+
+    @Override
+    public boolean outlivesSession()
+    {
+        return !isLost();
     }
 
     /** Why the name is lost. */
@@ -109,10 +117,18 @@ final class HeldName implements Sender
             name + "', because " + loss, successor);
     }
 
-    void ask(final RequestPublisher requests, final Member leader)
+    @Override
+    public boolean ask(final RequestPublisher requests, final Member leader)
     {
+        if (Availability.OLDER_MEMBER == leader.keysAndNames && !wasTaken())
+        {
+            loss = Explanations.OLDER_MEMBER;
+            return false;
+        }
+        // A member that is alone begins its cluster, and so agrees on names, only when a client asks for a session.
         requests.openSender(
             leader, name, holderId, expectedHolderId, !wasTaken() || isInheriting() ? nextInherited : Long.MAX_VALUE);
+        return Availability.AVAILABLE != leader.keysAndNames;
     }
 
     /** The leader has given this client's session the name. */
@@ -157,12 +173,8 @@ final class HeldName implements Sender
         return false;
     }
 
-    void onUnsupported()
-    {
-        loss = Explanations.OLDER_MEMBER;
-    }
-
-    void onOtherCluster()
+    @Override
+    public void onOtherCluster()
     {
         expectedHolderId = 0;
         if (wasTaken())
@@ -171,12 +183,9 @@ final class HeldName implements Sender
         }
     }
 
-    /**
-     * The leader refuses the oldest unanswered command, because it lacks an earlier one.
-     *
-     * @return whether this leader has said so for a session timeout, which ends the name.
-     */
-    boolean onGapBefore(final long sequence, final long nowNs, final long timeoutNs)
+    /** The name ends when one leader has said so for a session timeout. */
+    @Override
+    public boolean onGapBefore(final long sequence, final long nowNs, final long timeoutNs)
     {
         gapSinceNs = sequence == gapSequence ? gapSinceNs : nowNs;
         gapSequence = sequence;
@@ -188,19 +197,23 @@ final class HeldName implements Sender
         return true;
     }
 
-    void onTermOfLeader()
+    @Override
+    public void onTermOfLeader()
     {
         gapSequence = 0;
     }
 
-    void onShutOut()
+    @Override
+    public void onSessionEnd(final boolean isShutOut, final boolean isGivenUp)
     {
-        lose("the cluster's state machine has closed its session" + AGAIN);
-    }
-
-    void onReadOnly()
-    {
-        lose("the members no longer let it write: raise its role in their file roles");
+        if (isShutOut)
+        {
+            lose("the cluster's state machine has closed its session" + AGAIN);
+        }
+        else if (isGivenUp)
+        {
+            lose("the members no longer let it write: raise its role in their file roles");
+        }
     }
 
     private void lose(final String reason)
@@ -208,12 +221,9 @@ final class HeldName implements Sender
         loss = isLost() ? loss : reason;
     }
 
-    /**
-     * Takes a kept reply of an earlier holder. They come in order, and the next request asks again for lost ones.
-     *
-     * @param number that the sender has given the command if it was applied or has failed; otherwise 0.
-     */
-    void onInherited(
+    /** The replies come in order, and the next request asks again for lost ones. */
+    @Override
+    public void onInherited(
         final ReplyRecordDecoder reply, final long number, final DirectBuffer buffer, final int offset,
         final int length)
     {
@@ -240,8 +250,26 @@ final class HeldName implements Sender
         }
     }
 
-    /** A command of this client was applied or has failed, with or without a number. */
-    void onApplied(final long sequence)
+    @Override
+    public CommandHead shorten(final CommandHead head)
+    {
+        return numbers.shorten(head);
+    }
+
+    @Override
+    public void onAccepted(final long sequence, final CommandHead head)
+    {
+        numbers.onAccepted(sequence, head.number());
+    }
+
+    @Override
+    public boolean isNumbered(final long sequence)
+    {
+        return numbers.of(sequence) > 0;
+    }
+
+    @Override
+    public void onApplied(final long sequence)
     {
         final long number = numbers.of(sequence);
         if (number > lastApplied.getPlain())

@@ -77,17 +77,18 @@ final class Listeners
         }
     }
 
-    /** From now on no listener is called for this command, which has not ended. */
-    void forget(final long correlationId)
+    /**
+     * From now on no listener is called for this command, which has not ended.
+     *
+     * @param isEarly whether that is at a caller's own timeout, which is no reason to give up other callers' commands.
+     */
+    void forget(final long correlationId, final boolean isEarly)
     {
         forgotten.add(correlationId);
-    }
-
-    /** As {@link #forget}, at a caller's own timeout, which is no reason to give up other callers' commands. */
-    void forgetEarly(final long correlationId)
-    {
-        forgotten.add(correlationId);
-        forgottenEarly.add(correlationId);
+        if (isEarly)
+        {
+            forgottenEarly.add(correlationId);
+        }
     }
 
     /** Whether a command is forgotten for another reason than a caller's own timeout. */
@@ -102,15 +103,17 @@ final class Listeners
         return forgotten.size();
     }
 
-    /** Reports a command as unknown, unless that was done, although the session still waits for its reply. */
-    void giveUp(final long correlationId)
+    /** Reports a command as unknown although the session still waits for its reply. Returns false if that was done. */
+    boolean giveUp(final long correlationId)
     {
         forgottenEarly.remove(correlationId);
         // The listener may read at once, so the command must count as forgotten before it is called.
-        if (forgotten.add(correlationId))
+        final boolean isNews = forgotten.add(correlationId);
+        if (isNews)
         {
             tell(correlationId, Outcome.UNKNOWN, ReplyCode.NULL_VAL, 0, 0, NOTHING, 0, 0);
         }
+        return isNews;
     }
 
     /** A command has ended with an unknown outcome. */
@@ -119,8 +122,8 @@ final class Listeners
         onReply(correlationId, Outcome.UNKNOWN, ReplyCode.NULL_VAL, 0, 0, NOTHING, 0, 0);
     }
 
-    /** A command has ended. */
-    void onReply(
+    /** A command has ended. Returns false if the listener has thrown. */
+    boolean onReply(
         final long correlationId,
         final Outcome outcome,
         final ReplyCode code,
@@ -132,15 +135,13 @@ final class Listeners
     {
         if (forgotten.isEmpty() || !forgotten.remove(correlationId))
         {
-            tell(correlationId, outcome, code, index, token, buffer, offset, length);
+            return tell(correlationId, outcome, code, index, token, buffer, offset, length);
         }
-        else
-        {
-            forgottenEarly.remove(correlationId);
-        }
+        forgottenEarly.remove(correlationId);
+        return true;
     }
 
-    private void tell(
+    private boolean tell(
         final long correlationId,
         final Outcome outcome,
         final ReplyCode code,
@@ -153,10 +154,12 @@ final class Listeners
         try
         {
             replyListener.onReply(correlationId, outcome, code, index, token, buffer, offset, length);
+            return true;
         }
         catch (final Throwable ex)
         {
             keep(ex);
+            return false;
         }
     }
 

@@ -19,7 +19,7 @@ final class NumberedCalls
     private static final int MAX_MISSING = 256 * 1024;
 
     /** Commands that were sent, from the first one whose callbacks have not returned. */
-    private final Queue<AsyncCalls.Command<?>> unhandled = new ArrayDeque<>();
+    private final Queue<AsyncCall.Command<?>> unhandled = new ArrayDeque<>();
     /** The numbers of the commands that have failed without being sent, and were not sent since. */
     private final NavigableSet<Long> missing = new ConcurrentSkipListSet<>();
     private final AtomicInteger missingCount = new AtomicInteger();
@@ -27,19 +27,19 @@ final class NumberedCalls
     /** The highest number that was sent. */
     private long lastSent;
 
-    void onSent(final AsyncCalls.Command<?> command)
+    void onSent(final AsyncCall.Command<?> command)
     {
-        if (command.head.number() > 0)
+        if (command.number() > 0)
         {
             unhandled.add(command);
-            lastSent = Math.max(lastSent, command.head.number());
+            lastSent = Math.max(lastSent, command.number());
         }
     }
 
     /** Any thread, before it can submit its next command. */
-    void onNotSent(final AsyncCalls.Command<?> command)
+    void onNotSent(final AsyncCall.Command<?> command)
     {
-        if (command.head.number() > 0 && !areTooManyMissing && missing.add(command.head.number()) &&
+        if (command.number() > 0 && !areTooManyMissing && missing.add(command.number()) &&
             missingCount.incrementAndGet() >= MAX_MISSING)
         {
             areTooManyMissing = true;
@@ -47,9 +47,9 @@ final class NumberedCalls
     }
 
     /** Why a command must not be sent: after it, the cluster would refuse a missing one. Null if it may be. */
-    UkehiClientException gapBefore(final AsyncCalls.Command<?> command)
+    UkehiClientException gapBefore(final AsyncCall.Command<?> command)
     {
-        final long number = command.head.number();
+        final long number = command.number();
         while (!missing.isEmpty() && missing.first() <= lastSent)
         {
             missing.pollFirst();
@@ -64,20 +64,26 @@ final class NumberedCalls
             "because command " + missing.first() + " has failed without being sent: submit both again, in order"));
     }
 
-    /** Correlation id of the first command whose callbacks have not returned; 0 if there is none. */
-    long firstUnhandledId()
+    /** Keeps the session from confirming a reply from the first command on whose callbacks have not returned. */
+    void holdUnhandled(final CommandSender commands, final long nowNs)
     {
         while (!unhandled.isEmpty() && unhandled.peek().isHandled)
         {
-            unhandled.remove();
+            final AsyncCall.Command<?> handled = unhandled.remove();
+            if (!handled.isCommitted())
+            {
+                // The program has learned only now that the outcome is unknown.
+                commands.unhandled.onUnknown(handled.call.id - commands.baseId(), nowNs);
+            }
         }
-        return unhandled.isEmpty() ? 0 : unhandled.peek().id;
+        commands.unhandled.inCallbacks(
+            unhandled.isEmpty() ? UnhandledReplies.NONE : unhandled.peek().call.id - commands.baseId());
     }
 
     /** Wraps what completes a command's future, so that the end of its callbacks is noted. */
-    static Runnable handling(final AsyncCalls.Command<?> command, final Runnable completion)
+    static Runnable handling(final AsyncCall.Command<?> command, final Runnable completion)
     {
-        return 0 == command.head.number() ? completion : () ->
+        return 0 == command.number() ? completion : () ->
         {
             completion.run();
             command.isHandled = true;

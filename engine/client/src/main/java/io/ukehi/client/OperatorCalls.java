@@ -44,7 +44,7 @@ final class OperatorCalls
 
     MemberStatus status(final int memberId, final long timeoutNs)
     {
-        askStatus(timeoutNs, member(memberId));
+        askStatus(timeoutNs, member(memberId).id);
         if (!core.statuses.containsKey(memberId))
         {
             throw new ClientTimeoutException("member " + memberId + " did not answer" + Explanations.within(timeoutNs));
@@ -54,7 +54,7 @@ final class OperatorCalls
 
     ClusterStatus clusterStatus(final long timeoutNs)
     {
-        askStatus(timeoutNs, core.members.all());
+        askStatus(timeoutNs, Arrays.stream(core.members.all()).mapToInt(member -> member.id).toArray());
         final List<MemberStatus> answered = new ArrayList<>();
         final List<Integer> silent = new ArrayList<>();
         for (final Member member : core.members.all())
@@ -72,18 +72,18 @@ final class OperatorCalls
     }
 
     /** Asks members at the same time: each as soon as it is connected, and again while it is silent. */
-    private void askStatus(final long timeoutNs, final Member... members)
+    private void askStatus(final long timeoutNs, final int... ids)
     {
-        final long[] dueNs = new long[members.length];
+        final long[] dueNs = new long[ids.length];
         Arrays.fill(dueNs, clock.nanoTime());
         final BooleanSupplier haveAllAnswered = () ->
         {
             core.checkOpen();
             boolean haveAll = true;
-            for (int i = 0; i < members.length; i++)
+            for (int i = 0; i < ids.length; i++)
             {
-                final boolean isSilent = !core.statuses.containsKey(members[i].id);
-                if (isSilent && clock.nanoTime() - dueNs[i] >= 0 && core.requests.status(members[i]))
+                final boolean isSilent = !core.statuses.containsKey(ids[i]);
+                if (isSilent && clock.nanoTime() - dueNs[i] >= 0 && core.requests.status(member(ids[i])))
                 {
                     dueNs[i] = clock.nanoTime() + ctx.keepAliveTimeoutNs();
                 }

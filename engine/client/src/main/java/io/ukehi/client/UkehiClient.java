@@ -142,7 +142,7 @@ public final class UkehiClient implements AutoCloseable
                 ". Check the settings ukehi.client.embedded.driver and ukehi.client.aeron.dir", ex);
         }
         core.pushes.absence(() -> Explanations.noLeader(core));
-        calls = new WaitingCalls(core, ctx);
+        calls = new WaitingCalls(core);
         operator = new OperatorCalls(core, ctx, calls);
         messageTimeoutNs = ctx.messageTimeoutNs();
         maxOutstanding = ctx.maxOutstanding();
@@ -280,6 +280,7 @@ public final class UkehiClient implements AutoCloseable
     {
         core.checkThread();
         calls.checkOffer();
+        core.onOffer();
         return core.offer(before, buffer, offset, length);
     }
 
@@ -293,7 +294,8 @@ public final class UkehiClient implements AutoCloseable
 
     /**
      * The sender whose name the client holds. A client that does not have the name yet waits for it, up to the connect
-     * timeout. The client keeps the name when its session expires, and sends its commands again in the next one.
+     * timeout. The client keeps the name when its session expires, and sends its commands again in the next one,
+     * except for those with a request key.
      *
      * @throws SenderException        if the client cannot take the name, or has lost it.
      * @throws ClientTimeoutException if no leader has given it the name in time.
@@ -351,6 +353,7 @@ public final class UkehiClient implements AutoCloseable
         }
         try
         {
+            core.session.commands.unhandled.onCall();
             final int workCount = core.poll(replyListener, queryListener, true);
             core.listeners.rethrow();
             return workCount;
@@ -394,13 +397,17 @@ public final class UkehiClient implements AutoCloseable
         final int length)
     {
         core.checkThread();
+        if (Consistency.STALE != consistency)
+        {
+            core.onOffer();
+        }
         // Answers that wait for a poll are limited too. They must not hold back the reads that wait.
         final boolean isUsable = !core.isClosed() && !core.clusters.isSplit();
         return isUsable && core.listeners.keptAnswerCount() >= maxOutstanding ? BACK_PRESSURED :
             core.offerQuery(consistency, maxLagNs, memberId, buffer, offset, length);
     }
 
-    private static Consistency levelOf(final ReadConsistency consistency)
+    static Consistency levelOf(final ReadConsistency consistency)
     {
         return switch (consistency.level())
         {
@@ -915,7 +922,7 @@ public final class UkehiClient implements AutoCloseable
      */
     public long sessionId()
     {
-        return core.session.ownedId();
+        return core.session.life.ownedId();
     }
 
     /** The clock of the client's timeouts. */
@@ -930,7 +937,7 @@ public final class UkehiClient implements AutoCloseable
      */
     public long sessionTimeoutNs()
     {
-        return core.session.timeoutNs();
+        return core.session.life.timeoutNs();
     }
 
     /** Commands that were sent and have not ended. */

@@ -5,7 +5,6 @@ import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.internal.client.CommandHead;
 import io.ukehi.once.Sender;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
@@ -16,62 +15,71 @@ import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The calls of {@link UkehiClient} that wait for a leader, a reply or an answer. All of them wait in {@link #turn},
- * which polls the client. A command or a query that succeeds allocates nothing.
+ * The calls of {@link UkehiClient} that wait for a leader, a reply or an answer. Each advances its {@link ClientCall},
+ * and polls the client in between. A command or a query that succeeds allocates nothing.
  */
 final class WaitingCalls
 {
-    /** A query without an answer is sent again after this time, then after twice as long, and so on. */
-    static final long FIRST_TRY_NS = TimeUnit.MILLISECONDS.toNanos(500);
-    private static final long NEVER_NS = Long.MAX_VALUE / 2;
-
     private final ClientCore core;
-    private final ClientContext ctx;
     private final NanoClock clock;
     private final IdleStrategy idleStrategy;
     private final ReplyListener replyListener = this::onReply;
     private final QueryListener queryListener = this::onAnswer;
-    private final BooleanSupplier isQueryEnded = () -> null != this.queryCode;
-    private final BooleanSupplier isCommandEnded;
+    private final CommandCall command = new CommandCall(CommandCall.Limit.UNTIL_SENT);
+    private final ReadCall query = new ReadCall();
     private boolean isWaiting;
     private ReplyListener others;
     private MutableDirectBuffer result;
     private int resultLength;
-    /** The command or query that is waited for, or 0; and how it has ended, or null. */
-    private long commandId;
-    private Outcome outcome;
     private ReplyCode replyCode;
     private long replyIndex;
     private long replyToken;
-    private long queryId;
-    private QueryCode queryCode;
-    private String queryFailure;
     long readIndex;
     int readMemberId;
 
-    WaitingCalls(final ClientCore core, final ClientContext ctx)
+    WaitingCalls(final ClientCore core)
     {
         this.core = core;
-        this.ctx = ctx;
-        clock = ctx.nanoClock();
+        clock = core.clock;
         idleStrategy = core.idleStrategy;
-        isCommandEnded = () -> null != outcome || core.clusters.isSplit();
     }
 
     /** Polls once, and idles if there was no work. Returns false instead after the deadline or an interrupt. */
     boolean turn(final long deadlineNs)
     {
-        if (clock.nanoTime() - deadlineNs >= 0 || Thread.currentThread().isInterrupted())
+        return clock.nanoTime() - deadlineNs < 0 && turn();
+    }
+
+    private boolean turn()
+    {
+        if (Thread.currentThread().isInterrupted())
         {
             return false;
         }
         final int workCount = core.poll(replyListener, queryListener, false);
         // A listener's exception must not leave the command outstanding: no later call could wait.
-        if (0 == commandId)
+        if (!command.isSent())
         {
             core.listeners.rethrow();
         }
         idleStrategy.idle(workCount);
+        return true;
+    }
+
+    /** Polls until a call has ended. Returns false after an interrupt. */
+    private boolean complete(final ClientCall call, final long timeoutNs)
+    {
+        long nowNs = clock.nanoTime();
+        call.begin(nowNs, timeoutNs);
+        call.start(core);
+        while (!call.advance(nowNs))
+        {
+            if (!turn())
+            {
+                return false;
+            }
+            nowNs = clock.nanoTime();
+        }
         return true;
     }
 
@@ -92,7 +100,7 @@ final class WaitingCalls
     {
         final boolean isSo = await(() ->
         {
-            core.checkUsable();
+            throwIfAny(core.refusal());
             return isDone.getAsBoolean();
         }, timeoutNs);
         if (!isSo)
@@ -102,20 +110,30 @@ final class WaitingCalls
         return isSo;
     }
 
+    private static void throwIfAny(final UkehiClientException refusal)
+    {
+        if (null != refusal)
+        {
+            throw refusal;
+        }
+    }
+
     static void checkInterrupt(final String when)
     {
         if (Thread.currentThread().isInterrupted())
         {
-            throw new UkehiClientException("interrupted " + when + "; this call has changed nothing");
+            throw interrupted(when);
         }
+    }
+
+    private static UkehiClientException interrupted(final String when)
+    {
+        return new UkehiClientException("interrupted " + when + "; this call has changed nothing");
     }
 
     void checkMayWrite()
     {
-        if (core.giveUpIfReadOnly())
-        {
-            throw Explanations.readOnly(core);
-        }
+        throwIfAny(core.writeRefusal());
     }
 
     /** Waits for something that the members' answers to a Connect bring about. */
@@ -123,21 +141,21 @@ final class WaitingCalls
     {
         if (!call(() -> await(isDone, timeoutNs, "while looking for a leader")))
         {
-            throw Explanations.notConnected(core, ctx, timeoutNs);
+            throw Explanations.notConnected(core, timeoutNs);
         }
     }
 
     /** Sends a command of any kind, and waits until the cluster has ended it. */
-    Ended request(final CommandHead head, final byte[] command)
+    Ended request(final CommandHead head, final byte[] bytes)
     {
-        return request(head, command, null);
+        return request(head, bytes, null);
     }
 
     /** @param listener for other commands that end meanwhile; null if none may be outstanding. */
-    Ended request(final CommandHead head, final byte[] command, final ReplyListener listener)
+    Ended request(final CommandHead head, final byte[] bytes, final ReplyListener listener)
     {
         final ExpandableArrayBuffer reply = new ExpandableArrayBuffer();
-        final int length = request(head, new UnsafeBuffer(command), 0, command.length, reply, listener);
+        final int length = request(head, new UnsafeBuffer(bytes), 0, bytes.length, reply, listener);
         return new Ended(replyCode, replyIndex, replyToken, AsyncCalls.copy(reply, 0, length));
     }
 
@@ -147,9 +165,12 @@ final class WaitingCalls
         final HeldName name = core.session.name;
         if (!name.isReady() && !name.isLost())
         {
-            core.wantSession();
-            awaitMembers(() -> name.isReady() || name.isLost() || core.transport.port.isReadOnly(), timeoutNs);
-            checkMayWrite();
+            final NameCall call = new NameCall();
+            if (!call(() -> complete(call, timeoutNs)))
+            {
+                throw interrupted("while looking for a leader");
+            }
+            call.throwIfFailed();
         }
         if (name.isLost())
         {
@@ -171,30 +192,23 @@ final class WaitingCalls
         try
         {
             catchUp();
-            final long deadlineNs = clock.nanoTime() + ctx.messageTimeoutNs();
-            final long sessionCount = core.stats.sessions;
-            core.session.onNewCommand();
-            long id;
-            while ((id = core.offer(head, buffer, offset, length)) < 0)
+            if (!complete(command.wrap(head, buffer, offset, length), core.messageTimeoutNs))
             {
-                final UkehiClientException refusal = Explanations.refusal(core, id, head.length() + length);
-                if (null != refusal)
+                if (!command.isSent())
                 {
-                    throw refusal;
+                    throw interrupted("before the command was taken");
                 }
-                checkMayWrite();
-                core.checkUsable();
-                if (!turn(deadlineNs))
-                {
-                    checkInterrupt("before the command was taken");
-                    throw Explanations.notTaken(core, ctx.messageTimeoutNs());
-                }
-                if (core.session.shutOuts.isTurnedAwayAfter(sessionCount))
-                {
-                    throw Explanations.turnedAway();
-                }
+                command.stopWaiting("interrupted while waiting for the reply", false);
             }
-            awaitReply(id);
+            if (null != command.outcome)
+            {
+                core.listeners.rethrowAfterCommand();
+            }
+            command.throwIfFailed();
+            if (ReplyCode.FAILED == replyCode)
+            {
+                throw Explanations.rejected(replyCode, replyIndex);
+            }
             return fitting("the command is committed, but its reply");
         }
         finally
@@ -203,34 +217,7 @@ final class WaitingCalls
         }
     }
 
-    /** The wait needs no timeout: the session reports a command that exceeds the message timeout. */
-    private void awaitReply(final long id)
-    {
-        final long startNs = clock.nanoTime();
-        commandId = id;
-        outcome = null;
-        await(isCommandEnded, NEVER_NS);
-        if (null == outcome)
-        {
-            core.listeners.forget(id);
-            throw new OutcomeUnknownException(id, core.clusters.isSplit() ?
-                "no reply, and now " + core.clusters.split() : "interrupted while waiting for the reply");
-        }
-        core.listeners.rethrowAfterCommand();
-        if (Outcome.UNKNOWN == outcome)
-        {
-            throw Explanations.unknown(core, ctx, id, clock.nanoTime() - startNs);
-        }
-        if (ReplyCode.FAILED == replyCode)
-        {
-            throw Explanations.rejected(replyCode, replyIndex);
-        }
-    }
-
-    /**
-     * As {@link UkehiClient#read}. A query changes nothing, so it is sent again until it is answered or the timeout has
-     * passed: to the present leader, or to one member after another.
-     */
+    /** As {@link UkehiClient#read}. */
     int read(
         final Consistency consistency,
         final long maxLagNs,
@@ -246,39 +233,12 @@ final class WaitingCalls
         try
         {
             catchUp();
-            final long deadlineNs = clock.nanoTime() + timeoutNs;
-            long tryNs = FIRST_TRY_NS;
-            QueryCode code = QueryCode.NULL_VAL;
-            do
+            if (!complete(query.wrap(consistency, maxLagNs, memberId, buffer, offset, length), timeoutNs))
             {
-                queryCode = null;
-                queryId = core.offerQuery(consistency, maxLagNs, memberId, buffer, offset, length);
-                core.checkUsable();
-                if (queryId > 0 && await(isQueryEnded, Math.min(tryNs, deadlineNs - clock.nanoTime())))
-                {
-                    code = queryCode;
-                }
-                else if (queryId > 0)
-                {
-                    // The member that was asked may have ended.
-                    core.queries.forget(queryId);
-                    tryNs *= 2;
-                }
-                if (QueryCode.ANSWERED == code)
-                {
-                    return fitting("the answer");
-                }
-                code = UkehiClient.MESSAGE_TOO_LARGE == queryId ? QueryCode.REJECTED_TOO_LARGE : code;
-                if (Explanations.isFinal(code))
-                {
-                    throw Explanations.refused(code, queryFailure);
-                }
-                // A member that has refused would only refuse again at once.
-                await(() -> false, queryId > 0 ? Math.min(ctx.backoffMinNs() / 4, deadlineNs - clock.nanoTime()) : 0);
+                throw interrupted("while waiting for the answer to a query");
             }
-            while (turn(deadlineNs));
-            checkInterrupt("while waiting for the answer to a query");
-            throw Explanations.notAnswered(core, code, timeoutNs);
+            query.throwIfFailed();
+            return fitting("the answer");
         }
         finally
         {
@@ -296,9 +256,10 @@ final class WaitingCalls
         final int offset,
         final int length)
     {
-        if (correlationId == commandId)
+        if (correlationId == command.id)
         {
-            outcome = newOutcome;
+            core.session.commands.unhandled.keepUntilNextCall();
+            command.outcome = newOutcome;
             replyCode = code;
             replyIndex = index;
             replyToken = token;
@@ -323,17 +284,15 @@ final class WaitingCalls
         final int offset,
         final int length)
     {
-        if (correlationId == queryId)
-        {
-            queryCode = code;
-            readIndex = index;
-            readMemberId = memberId;
-            queryFailure = Explanations.failureOf(code, buffer, offset, length);
-            keep(buffer, offset, QueryCode.FAILED == code ? 0 : length);
-        }
-        else
+        if (correlationId != query.id)
         {
             core.listeners.keepAnswer(correlationId, code, memberId, index, AsyncCalls.copy(buffer, offset, length));
+        }
+        else if (query.onAnswer(code, buffer, offset, length))
+        {
+            readIndex = index;
+            readMemberId = memberId;
+            keep(buffer, offset, length);
         }
     }
 
@@ -394,6 +353,7 @@ final class WaitingCalls
             core.release();
             throw new IllegalStateException("commands are outstanding, and no listener would receive their outcomes");
         }
+        core.session.commands.unhandled.onCall();
         isWaiting = true;
         result = into;
         others = listener;
@@ -412,14 +372,10 @@ final class WaitingCalls
 
     private void end()
     {
-        if (queryId > 0)
-        {
-            // A listener may have ended the call with an exception. Nobody wants the answer then.
-            core.queries.forget(queryId);
-        }
+        // A listener may have ended the call with an exception, while its query is in flight.
+        query.drop();
+        command.wrap(null, null, 0, 0);
         isWaiting = false;
-        commandId = 0;
-        queryId = 0;
         result = null;
         others = null;
         idleStrategy.reset();

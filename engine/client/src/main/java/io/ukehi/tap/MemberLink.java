@@ -91,7 +91,7 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link
     /** Id of the connected member, or -1. */
     int memberId()
     {
-        return member.isOpen ? member.id : -1;
+        return member.isOpen ? member.answeredId : -1;
     }
 
     @Override
@@ -178,12 +178,14 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link
     public void onConnectReply(final ConnectReplyDecoder reply, final int image)
     {
         final long nowNs = clock.nanoTime();
-        if (!isAsked || member.isOpen || reply.nodeId() != member.id ||
+        // Any member serves, also under a wrong id. Only without an identity does the id help to tell clusters apart.
+        if (!isAsked || member.isOpen || reply.nodeId() != member.id && 0 == reply.identity() ||
             member != members.askedBy(reply.correlationId()))
         {
             return;
         }
         member.identity = reply.identity();
+        member.answeredId = reply.nodeId();
         final String refusal = refusalOf(reply);
         if (null != refusal)
         {
@@ -215,7 +217,8 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link
      */
     private boolean isSuccessor(final ConnectReplyDecoder reply)
     {
-        final long count = Arrays.stream(members.all()).filter(other -> other.identity == reply.identity()).count();
+        final long count = Arrays.stream(members.all()).filter(other -> other.identity == reply.identity())
+            .mapToInt(other -> other.answeredId).distinct().count();
         return 0 != reply.identity() && reply.leaderId() > 0 &&
             (2 * count > members.count() || isLastToTry() && clock.nanoTime() - servedNs > STRAY_NS);
     }

@@ -2,25 +2,26 @@ package io.ukehi.node;
 
 import io.ukehi.client.AsyncClient;
 import io.ukehi.client.ClientContext;
+import io.ukehi.internal.client.ClientEndpoint;
 import io.ukehi.internal.client.ContextAccess;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.agrona.ErrorHandler;
 
 /**
  * The clients that a node has opened for its program. They are guests of the node's media driver: they reach this
- * member by IPC, and the others through the driver's sockets and with its security. Any thread.
+ * member by IPC, and the others through the driver's sockets and with its security. Without IPC ingress they reach
+ * this member like the others. Any thread.
  */
 final class NodeClients implements AutoCloseable
 {
     /** Longer than a client takes to close, unless its own thread waits for the node to close. */
-    private static final long CLOSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(8);
+    private static final long CLOSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(9);
 
     private final NodeContext context;
     private final Supplier<String> members;
@@ -85,18 +86,15 @@ final class NodeClients implements AutoCloseable
     /** Also overrides what properties and the environment say for other clients of the process. */
     private ClientContext connected(final ClientContext settings)
     {
-        // Otherwise the client would keep the process alive after its node has failed.
-        ContextAccess.makeDaemon.accept(settings);
+        ContextAccess.joinMember.accept(settings, ClientEndpoint.ownFirst(context.memberId(),
+            context.ipcIngress() ? ClientEndpoint.IPC : context.own().clientEndpoint(), members.get()));
         if (!ContextAccess.hasIdleStrategy.test(settings))
         {
             settings.idleStrategy(new IdleByAge());
         }
         return settings
             .errorHandler(Objects.requireNonNullElse(settings.errorHandler(), errors))
-            .endpoints(endpoints())
-            .tellsEndpointCount(false)
             .clusterId(context.clusterId())
-            .clusterIdentity("")
             .groups(context.groups())
             .groupId(context.groupId())
             .aeron(null)
@@ -104,16 +102,6 @@ final class NodeClients implements AutoCloseable
             .embeddedDriver(false)
             .useDriverInvoker(false)
             .securityDirectoryName("");
-    }
-
-    /** The client learns later changes from the members. */
-    private String endpoints()
-    {
-        final String own = context.memberId() + "=";
-        return Stream.concat(
-            Stream.of(own + "ipc"),
-            Stream.of(members.get().split(",")).filter(member -> !member.isEmpty() && !member.startsWith(own)))
-            .collect(Collectors.joining(","));
     }
 
     /** Each client waits some seconds for its calls in flight, so all are closed at the same time. */
@@ -124,9 +112,9 @@ final class NodeClients implements AutoCloseable
         isClosed = true;
         lock.unlock();
         final long deadlineNs = System.nanoTime() + CLOSE_TIMEOUT_NS;
-        for (final Thread thread : clients.stream().map(client -> ContextAccess.beginClose.apply(client)).toList())
+        for (final BooleanSupplier hasEnded : clients.stream().map(it -> ContextAccess.beginClose.apply(it)).toList())
         {
-            Waiting.until(() -> !thread.isAlive(), deadlineNs);
+            Waiting.until(hasEnded, deadlineNs);
         }
     }
 }

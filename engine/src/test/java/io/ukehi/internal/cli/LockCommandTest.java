@@ -12,6 +12,7 @@ import io.ukehi.internal.os.FreePorts;
 import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvLock;
 import io.ukehi.kv.KvStateMachine;
+import io.ukehi.kv.LeaderLease;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;
 import io.ukehi.raft.MemberState;
@@ -94,6 +95,30 @@ class LockCommandTest
         }
         assertEquals(0, lock(10, "touch " + file));
         assertTrue(Files.exists(file));
+    }
+
+    /** The waiting program's clock stands still, so that its next attempt does not become due by itself. */
+    @Test
+    void shouldTellOnlyWhatASessionLastsAndGiveAFreeLockToAWaitingClient()
+    {
+        final ClientContext first = new ClientContext().embeddedDriver(true).endpoints(endpoints);
+        try (UkehiClient holder = UkehiClient.connect(first);
+            UkehiClient waiter = UkehiClient.connect(new ClientContext().embeddedDriver(true).endpoints(endpoints)))
+        {
+            final KvClient store = new KvClient(holder);
+            final KvLock held = store.acquire("venue", HOUR_NS);
+            final KvLock later = store.acquire("other", holder.sessionTimeoutNs());
+            assertTrue(held.leaseEndTimeNs() <= later.leaseEndTimeNs());
+
+            final LeaderLease lease = new LeaderLease(new KvClient(waiter), "venue", HOUR_NS);
+            lease.doWork(0);
+            lease.doWork(TimeUnit.MILLISECONDS.toNanos(100));
+            assertEquals(LeaderLease.NO_TOKEN, lease.token());
+            assertEquals(1, waiter.stats().accepted(), "a look at the lock is no command");
+            store.release(held);
+            lease.doWork(TimeUnit.MILLISECONDS.toNanos(200));
+            assertTrue(FencingToken.isBefore(held.token(), lease.token()));
+        }
     }
 
     /** Somebody breaks the lock: at the next renewal the command is ended. */

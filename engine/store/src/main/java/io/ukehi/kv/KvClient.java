@@ -59,6 +59,7 @@ public final class KvClient
     /** During {@link #once}: the request key, and whether a command has taken it. */
     private RequestKey requestKey;
     private boolean isKeyTaken;
+    private boolean hasWarnedOfLease;
 
     /** Creates a store client on a client that has no other commands in flight during a call. */
     public KvClient(final UkehiClient client)
@@ -506,6 +507,10 @@ public final class KvClient
     /**
      * Acquires a lock if it is free. Its holder is the client's session. If the holder asks again, it keeps its token,
      * and its lease begins again. So threads that share a client do not exclude each other.
+     * <p>
+     * The lock ends with the session, so <b>it is promised for at most {@link UkehiClient#sessionTimeoutNs()}</b>, and
+     * {@link KvLock#leaseEndTimeNs()} tells that end. A longer lease lasts only while the client is polled and reaches
+     * the cluster, and the first one is logged as a warning. For longer work, use a {@link LeaderLease}.
      *
      * @param name    the name of the lock: a key of the store that has no other value.
      * @param leaseNs the time after which the lock is free again, in nanoseconds of cluster time, 1 to
@@ -514,24 +519,50 @@ public final class KvClient
      */
     public synchronized KvLock acquire(final String name, final long leaseNs)
     {
+        return warnIfCut(acquireQuietly(name, leaseNs), leaseNs);
+    }
+
+    /** As {@link #acquire}, for a caller that allows for the session timeout. */
+    synchronized KvLock acquireQuietly(final String name, final long leaseNs)
+    {
         final byte[] key = name.getBytes(UTF_8);
         keyBuffer.wrap(key);
         request(KvCodec.encodeAcquire(command(), 0, keyBuffer, 0, key.length, leaseNs));
-        return KvStatus.OK == checkStatus(KvStatus.OK, KvStatus.HELD) ? lock(name) : null;
+        return KvStatus.OK == checkStatus(KvStatus.OK, KvStatus.HELD) ? lock(name, leaseNs) : null;
     }
 
     /**
-     * Renews the lease of a lock.
+     * Renews the lease of a lock, with the limit that {@link #acquire} has.
      *
      * @return the lock with the same token; null if it is no longer held, because its lease has ended, another client
      *         has acquired or broken it, or the session has changed.
      */
     public synchronized KvLock renew(final KvLock lock, final long leaseNs)
     {
+        return warnIfCut(renewQuietly(lock, leaseNs), leaseNs);
+    }
+
+    /** As {@link #renew}, for a caller that allows for the session timeout. */
+    synchronized KvLock renewQuietly(final KvLock lock, final long leaseNs)
+    {
         final byte[] key = lock.name().getBytes(UTF_8);
         keyBuffer.wrap(key);
         request(KvCodec.encodeRenew(command(), 0, keyBuffer, 0, key.length, lock.token(), leaseNs));
-        return KvStatus.OK == checkStatus(KvStatus.OK, KvStatus.NOT_HELD) ? lock(lock.name()) : null;
+        return KvStatus.OK == checkStatus(KvStatus.OK, KvStatus.NOT_HELD) ? lock(lock.name(), leaseNs) : null;
+    }
+
+    /** Only a warning, because released programs that poll rely on a long lease, and on its end with the session. */
+    private KvLock warnIfCut(final KvLock lock, final long leaseNs)
+    {
+        if (null != lock && leaseNs > client.sessionTimeoutNs() && !hasWarnedOfLease)
+        {
+            hasWarnedOfLease = true;
+            System.getLogger(KvClient.class.getPackageName()).log(System.Logger.Level.WARNING, "the lock \"" +
+                lock.name() + "\" is promised for " + client.sessionTimeoutNs() / 1_000_000 + " ms, and not for its " +
+                "lease of " + leaseNs / 1_000_000 + " ms, because it ends with the client's session: renew it in " +
+                "time, as LeaderLease does, or raise ukehi.session.timeout");
+        }
+        return lock;
     }
 
     /** Releases a lock; returns whether it was still held. */
@@ -548,9 +579,12 @@ public final class KvClient
         return client;
     }
 
-    private KvLock lock(final String name)
+    /** The command has also renewed the session, which the cluster keeps for at least one session timeout. */
+    private KvLock lock(final String name, final long leaseNs)
     {
-        return new KvLock(name, reply.version(), reply.buffer().getLong(reply.valueOffset(), LITTLE_ENDIAN));
+        final long uncertainNs = Math.max(0, leaseNs - client.sessionTimeoutNs());
+        final long leaseEndNs = reply.buffer().getLong(reply.valueOffset(), LITTLE_ENDIAN);
+        return new KvLock(name, reply.version(), leaseEndNs - uncertainNs);
     }
 
     private void wrap(final byte[] key, final byte[] value)

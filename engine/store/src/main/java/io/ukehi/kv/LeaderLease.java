@@ -3,6 +3,7 @@ package io.ukehi.kv;
 import io.ukehi.client.OutcomeUnknownException;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.client.UkehiClientException;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Holds a lock for as long as possible, to elect one of several programs as the leader of something outside the
@@ -24,6 +25,8 @@ import io.ukehi.client.UkehiClientException;
  * longer than {@code ukehi.session.timeout}. It is renewed after a third of that time. It ends at once when the client
  * is closed or learns that its session has ended. A call that times out does not end it.
  * <p>
+ * While another program has the lock, this one reads it every 100 ms, and tries to acquire it at least once a second.
+ * <p>
  * The thread of the {@link KvClient} uses this class, and must also poll the underlying client. Any thread may call
  * {@link #isHeld} and {@link #token()}, also while {@link #doWork} waits for a cluster that is out of reach.
  */
@@ -34,6 +37,8 @@ public final class LeaderLease
 
     private static final int RENEWALS = 3;
     private static final int DRIFT_PART = 20;
+    private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long MAX_RETRY_NS = TimeUnit.SECONDS.toNanos(1);
 
     /** A lock, the session that holds it, and when this program ceases to trust it. */
     private record Held(KvLock lock, long sessionId, long endNs)
@@ -50,6 +55,7 @@ public final class LeaderLease
     /** Whether the session may have the lock by a command whose outcome is unknown. */
     private boolean isPerhapsAcquired;
     private long dueNs;
+    private long lookDueNs;
     private boolean hasBegun;
 
     /**
@@ -69,7 +75,7 @@ public final class LeaderLease
     }
 
     /**
-     * Acquires or renews the lock if that is due, and waits for the answer. It throws the same exceptions as
+     * Reads, acquires or renews the lock if that is due, and waits for the answer. It throws the same exceptions as
      * {@link KvClient}; the next call then tries again.
      *
      * @param nowNs monotonic time in nanoseconds.
@@ -77,22 +83,34 @@ public final class LeaderLease
      */
     public boolean doWork(final long nowNs)
     {
-        if (hasBegun && nowNs - dueNs < 0)
+        final long askedNs = client.nanoClock().nanoTime();
+        if (hasBegun && nowNs - dueNs < 0 && !looksFree(nowNs))
         {
             return isHeld(nowNs);
         }
-        final long askedNs = client.nanoClock().nanoTime();
         final Held before = held;
-        final KvLock lock = null == before ? acquire() : store.renew(before.lock, leaseNs);
+        final KvLock lock = null == before ? acquire() : store.renewQuietly(before.lock, leaseNs);
         unreleased = lock;
         // The request was also a keep-alive for the session.
         final long safeNs = Math.min(leaseNs, client.sessionTimeoutNs());
         // The reply may have come together with the end of its session.
         final long sessionId = client.sessionId();
         held = null == lock || 0 == sessionId ? null : new Held(lock, sessionId, nowNs + safeNs - safeNs / DRIFT_PART);
-        dueNs = nowNs + safeNs / RENEWALS;
+        dueNs = nowNs + Math.min(safeNs / RENEWALS, null == held ? MAX_RETRY_NS : Long.MAX_VALUE);
+        lookDueNs = nowNs + LOOK_NS;
         hasBegun = true;
         return isHeld(nowNs + client.nanoClock().nanoTime() - askedNs);
+    }
+
+    /** A read needs no entry in the log. It shows a lock that was released, but not a lease that has run out. */
+    private boolean looksFree(final long nowNs)
+    {
+        if (null != held || nowNs - lookDueNs < 0)
+        {
+            return false;
+        }
+        lookDueNs = nowNs + LOOK_NS;
+        return null == store.get(name);
     }
 
     private KvLock acquire()
@@ -101,7 +119,7 @@ public final class LeaderLease
         isPerhapsAcquired = true;
         try
         {
-            unreleased = store.acquire(name, leaseNs);
+            unreleased = store.acquireQuietly(name, leaseNs);
             isPerhapsAcquired = false;
             return unreleased;
         }

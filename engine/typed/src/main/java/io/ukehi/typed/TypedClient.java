@@ -1,12 +1,15 @@
 package io.ukehi.typed;
 
 import io.ukehi.client.AsyncClient;
+import io.ukehi.client.AsyncSubscription;
 import io.ukehi.client.CommandReply;
 import io.ukehi.client.QueryAnswer;
 import io.ukehi.once.KeyedReply;
 import io.ukehi.once.RequestKey;
 import io.ukehi.once.Sender;
 import io.ukehi.once.Settlement;
+import io.ukehi.push.MessageListener;
+import io.ukehi.push.Position;
 import io.ukehi.raft.ReadConsistency;
 import io.ukehi.records.Codec;
 import io.ukehi.records.MalformedBytesException;
@@ -15,6 +18,7 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Sends records to a {@link TypedMachine} through an {@link AsyncClient}, whose rules for order, back pressure,
@@ -129,6 +133,72 @@ public final class TypedClient<C, Q, R>
         final ReadConsistency consistency, final Q query, final Duration timeout)
     {
         return converted(client.query(consistency, queries.encode(query), timeout), this::answer);
+    }
+
+    /** Receives the messages to this client's session, if all have one type. See {@link AsyncClient#receive}. */
+    public <M> AsyncSubscription receive(final Class<M> type, final MessageListener<? super M> listener)
+    {
+        return receive(decoderOf(type), listener);
+    }
+
+    /** As {@link #receive(Class, MessageListener)}, with a function that decodes messages of any types. */
+    public <M> AsyncSubscription receive(final Function<byte[], M> decoder, final MessageListener<? super M> listener)
+    {
+        return client.receive(new Decoding<>(decoder, listener));
+    }
+
+    /**
+     * Receives the messages of a topic, if all have one type that is not {@link MessageType#numbered()}. See
+     * {@link AsyncClient#subscribe}. A message that this program cannot decode ends the subscription before it.
+     */
+    public <M> AsyncSubscription subscribe(
+        final long topic, final Position from, final Class<M> type, final MessageListener<? super M> listener)
+    {
+        return subscribe(topic, from, decoderOf(type), listener);
+    }
+
+    /** As {@link #subscribe(long, Position, Class, MessageListener)}, with a function that decodes any types. */
+    public <M> AsyncSubscription subscribe(
+        final long topic,
+        final Position from,
+        final Function<byte[], M> decoder,
+        final MessageListener<? super M> listener)
+    {
+        return client.subscribe(topic, from, new Decoding<>(decoder, listener));
+    }
+
+    private static <M> Function<byte[], M> decoderOf(final Class<M> type)
+    {
+        final Codec<M> codec = Codec.of(type).lenient();
+        return bytes -> codec.decode(new UnsafeBuffer(bytes), 0, bytes.length, codec.highestVersion());
+    }
+
+    private record Decoding<M>(Function<byte[], M> decoder, MessageListener<? super M> listener)
+        implements MessageListener<byte[]>
+    {
+        Decoding
+        {
+            Objects.requireNonNull(decoder, "decoder");
+            Objects.requireNonNull(listener, "listener");
+        }
+
+        @Override
+        public void onMessage(final byte[] message, final long index, final Position next)
+        {
+            listener.onMessage(decoder.apply(message), index, next);
+        }
+
+        @Override
+        public void onMissed(final long fromNumber, final long toNumber)
+        {
+            listener.onMissed(fromNumber, toNumber);
+        }
+
+        @Override
+        public void onOtherHistory(final Position position)
+        {
+            listener.onOtherHistory(position);
+        }
     }
 
     /**

@@ -10,8 +10,9 @@ import org.agrona.ErrorHandler;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
- * Makes the threads of a media driver, and notices their end. An {@link Error} ends such a thread, as when it writes to
- * full shared memory. An Aeron client in the same process has no timeout, so it would wait for ever. Any thread.
+ * Makes the threads of a media driver, which are daemons, and notices their end. An {@link Error} ends such a thread,
+ * as when it writes to full shared memory. An Aeron client in the same process has no timeout, so it would wait for
+ * ever. Any thread.
  */
 final class DriverThreads
 {
@@ -26,7 +27,7 @@ final class DriverThreads
     private volatile Sleeper sleeper;
     private volatile boolean isStopping;
 
-    /** @param isOfNode whether the threads are daemons, and no interrupt stops the one that sends and receives. */
+    /** @param isOfNode whether no interrupt stops the thread that sends and receives. */
     DriverThreads(final boolean isOfNode)
     {
         this.isOfNode = isOfNode;
@@ -35,7 +36,7 @@ final class DriverThreads
     /** Makes the thread that sends and receives. */
     Thread newThread(final Runnable task)
     {
-        thread = isOfNode ? new NodeThread(() -> run(task), "") : new Thread(() -> run(task));
+        thread = isOfNode ? new NodeThread(() -> run(task), "") : newExecutor(task);
         return thread;
     }
 
@@ -43,7 +44,7 @@ final class DriverThreads
     Thread newExecutor(final Runnable task)
     {
         final Thread executor = new Thread(() -> run(task));
-        executor.setDaemon(isOfNode || executor.isDaemon());
+        executor.setDaemon(true);
         return executor;
     }
 

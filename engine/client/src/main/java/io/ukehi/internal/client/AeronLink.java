@@ -9,6 +9,7 @@ import io.ukehi.internal.aeron.DriverSecurity;
 import io.ukehi.internal.aeron.NamedDirectory;
 import io.ukehi.internal.shm.Doorbell;
 import io.ukehi.internal.shm.MemberDriver;
+import io.ukehi.internal.thread.ProcessHold;
 import java.util.List;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
@@ -33,6 +34,7 @@ public final class AeronLink implements AutoCloseable
     /** Null if the client uses another driver than its own. */
     private final ClientDriver driver;
     private final IdleStrategy idleStrategy;
+    private ProcessHold hold = ProcessHold.NONE;
     private String directoryName;
     private Aeron aeron;
     private long driverStartMs;
@@ -57,11 +59,12 @@ public final class AeronLink implements AutoCloseable
         {
             try
             {
+                hold = ProcessHold.take();
                 connect();
             }
             catch (final Throwable ex)
             {
-                // Also after an Error, or the driver's threads would keep the process alive.
+                // Also after an Error, or the hold would keep the process alive.
                 close();
                 throw ex;
             }
@@ -73,7 +76,8 @@ public final class AeronLink implements AutoCloseable
         final Aeron.Context context =
             null == driver ? new Aeron.Context().aeronDirectoryName(ctx.aeronDirectoryName()) : driver.launch();
         directoryName = context.aeronDirectoryName();
-        aeron = Aeron.connect(context.errorHandler(errorHandler()));
+        aeron = Aeron.connect(
+            context.errorHandler(errorHandler()).threadFactory(Thread.ofPlatform().daemon().factory()));
         driverStartMs = DriverFiles.read(directoryName, DriverFiles::startMs);
     }
 
@@ -248,6 +252,6 @@ public final class AeronLink implements AutoCloseable
     public void close()
     {
         drop();
-        CloseHelper.closeAll(driver, security);
+        CloseHelper.closeAll(driver, security, hold);
     }
 }

@@ -6,6 +6,8 @@ import io.ukehi.internal.aeron.GroupStreams;
 import io.ukehi.internal.settings.NodeAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Where a member receives messages of clients: on UDP stream {@link #UDP_STREAM_ID}, or on the IPC stream with that
@@ -81,6 +83,20 @@ public record ClientEndpoint(int memberId, String channel, int streamId)
             }
         }
         return endpoints;
+    }
+
+    /**
+     * The endpoints of a member's own client.
+     *
+     * @param own     where the client reaches that member.
+     * @param members the list of all members that it knows; may be empty.
+     */
+    public static String ownFirst(final int memberId, final String own, final String members)
+    {
+        return Stream.concat(
+            Stream.of(memberId + "=" + own),
+            Stream.of(members.split(",")).filter(member -> !member.isEmpty() && !member.startsWith(memberId + "=")))
+            .collect(Collectors.joining(","));
     }
 
     private static ClientEndpoint of(final int memberId, final int streamGroup, final String where)

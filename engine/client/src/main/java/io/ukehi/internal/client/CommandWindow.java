@@ -2,6 +2,8 @@ package io.ukehi.internal.client;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import io.ukehi.codecs.client.CommandKind;
+import io.ukehi.codecs.client.CommandRecordDecoder;
 import io.ukehi.codecs.client.CommandRecordEncoder;
 import io.ukehi.internal.bounded.RecordRing;
 import org.agrona.BitUtil;
@@ -22,6 +24,7 @@ public final class CommandWindow
 {
     private static final int INITIAL_CAPACITY = 64 * 1024;
     private static final int HEAD_LENGTH = CommandRecordEncoder.BLOCK_LENGTH;
+    private static final int IDS_LENGTH = HEAD_LENGTH - CommandRecordEncoder.sessionIdEncodingOffset();
     private static final int FIRST_UNANSWERED_OFFSET = CommandRecordEncoder.firstUnansweredEncodingOffset();
 
     private final int capacity;
@@ -31,10 +34,12 @@ public final class CommandWindow
     private final boolean[] isAnswered;
     private final RecordRing ring;
     private final CommandRecordEncoder record = new CommandRecordEncoder();
+    private final CommandRecordDecoder stored = new CommandRecordDecoder();
     private long nextToSend = 1;
     /** The first command whose time of waiting has not begun. */
     private long nextToTime = 1;
     private long nextToExpire = 1;
+    private long nextToWithdraw = 1;
     private int unanswered;
     /** The members must keep the replies from this number on, although they have come. */
     private long heldFrom = Long.MAX_VALUE;
@@ -67,6 +72,7 @@ public final class CommandWindow
         nextToSend = sequence;
         nextToTime = sequence;
         nextToExpire = sequence;
+        nextToWithdraw = sequence;
         unanswered = 0;
         heldFrom = Long.MAX_VALUE;
     }
@@ -79,6 +85,28 @@ public final class CommandWindow
             record.wrap(ring.buffer(), ring.offset(sequence)).sessionId(session);
         }
         rewind();
+    }
+
+    /**
+     * Replaces each command with a request key, and each request to settle, by a command with the sender's number 0.
+     * The cluster refuses that, and so the session's numbers have no gap. If the cluster has taken the original, it
+     * repeats the reply to that.
+     */
+    public void withdrawKeys()
+    {
+        for (nextToWithdraw = Math.max(nextToWithdraw, ring.first()); nextToWithdraw < ring.next(); nextToWithdraw++)
+        {
+            final int at = ring.offset(nextToWithdraw);
+            stored.wrap(ring.buffer(), at, HEAD_LENGTH, CommandRecordDecoder.SCHEMA_VERSION);
+            if (CommandKind.KEYED == stored.kind() || CommandKind.SETTLE == stored.kind())
+            {
+                // Records are padded to 8 bytes, so even the shortest key leaves room for a number.
+                record.wrap(ring.buffer(), at)
+                    .kind(CommandKind.NUMBERED)
+                    .length(Math.max(stored.length(), IDS_LENGTH + Long.BYTES));
+                ring.buffer().putLong(at + HEAD_LENGTH, 0);
+            }
+        }
     }
 
     /** Confirms no reply from a number on; {@link Long#MAX_VALUE} confirms each one that has come. */
@@ -149,7 +177,7 @@ public final class CommandWindow
         // The padding is zero.
         bytes.putLong(at + recordLength - Long.BYTES, 0);
         record.wrap(bytes, at)
-            .length(HEAD_LENGTH - CommandRecordEncoder.sessionIdEncodingOffset() + head.length + length)
+            .length(IDS_LENGTH + head.length + length)
             .kind(head.kind)
             .sessionId(session)
             .sequence(sequence);

@@ -1,7 +1,7 @@
 package io.ukehi.internal.client;
 
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -18,12 +18,12 @@ public final class ContextAccess
     public static volatile BiConsumer<Object, ClientPort.Factory> ports;
     /** Whether the program has given a context an idle strategy. */
     public static volatile Predicate<Object> hasIdleStrategy;
-    /** Begins to close an {@code AsyncClient}, and returns the thread that ends when it is closed. */
-    public static volatile Function<Object, Thread> beginClose;
+    /** Begins to close an {@code AsyncClient}, and returns what tells whether it has ended. */
+    public static volatile Function<Object, BooleanSupplier> beginClose;
     public static volatile UnaryOperator<Object> copy;
 
-    /** Makes the threads of a context's {@code AsyncClient} daemons. */
-    public static volatile Consumer<Object> makeDaemon;
+    /** Makes a context that of a member's own client, with the endpoints of {@link ClientEndpoint#ownFirst}. */
+    public static volatile BiConsumer<Object, String> joinMember;
 
     private ContextAccess()
     {

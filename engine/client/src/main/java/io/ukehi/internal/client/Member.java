@@ -25,6 +25,7 @@ import org.agrona.DirectBuffer;
 public final class Member implements AutoCloseable
 {
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long FALL_BACK_NS = TimeUnit.SECONDS.toNanos(5);
 
     /**
      * What all members of a client need to open a publication.
@@ -35,7 +36,8 @@ public final class Member implements AutoCloseable
     {
     }
 
-    public final int id;
+    /** Changes only if the settings have given this address a wrong id. */
+    public int id;
     /** Its place among the {@link Members}, from 0. */
     public final int index;
 
@@ -98,6 +100,9 @@ public final class Member implements AutoCloseable
     private int leastTermLength;
     private long retryAtNs;
     private String refusal;
+    /** The channel from the settings while the client tries the reported one in its place; otherwise null. */
+    private String displacedChannel;
+    private long connectedNs;
 
     Member(final int index, final ClientEndpoint endpoint, final long nowNs)
     {
@@ -120,9 +125,41 @@ public final class Member implements AutoCloseable
     void moveTo(final ClientEndpoint newEndpoint, final long nowNs)
     {
         endpoint = newEndpoint;
+        displacedChannel = null;
         identity = 0;
         hasSentIdentity = false;
         reopen(nowNs);
+    }
+
+    /**
+     * The address from the settings leads to a member that the client has already. It tries the reported address, and
+     * comes back if that is out of reach, because the wrong answer may have been the result of a stale name.
+     */
+    void tryReported(final long nowNs)
+    {
+        final String configured = endpoint.channel();
+        moveTo(reported, nowNs);
+        answer = null;
+        displacedChannel = configured;
+        connectedNs = nowNs;
+    }
+
+    private void fallBackIfDue(final long nowNs)
+    {
+        connectedNs = isConnected() ? nowNs : connectedNs;
+        if (nowNs - connectedNs >= FALL_BACK_NS)
+        {
+            moveTo(new ClientEndpoint(id, displacedChannel, endpoint.streamId()), nowNs);
+            isOpen = false;
+        }
+    }
+
+    /** This address is that of another member, which the cluster has reported as given, or not at all. */
+    void rename(final int newId, final ClientEndpoint newReported)
+    {
+        id = newId;
+        endpoint = new ClientEndpoint(newId, endpoint.channel(), endpoint.streamId());
+        reported = newReported;
     }
 
     /** The member has answered a Connect, and said whether it takes messages in parts. */
@@ -146,6 +183,10 @@ public final class Member implements AutoCloseable
     /** Continues to open the publication, or to send a long message. */
     int doWork(final Streams streams, final long nowNs)
     {
+        if (null != displacedChannel)
+        {
+            fallBackIfDue(nowNs);
+        }
         if (null == publication)
         {
             return nowNs - retryAtNs < 0 ? 0 : open(streams, nowNs);

@@ -14,15 +14,15 @@ import java.util.stream.LongStream;
  * forgets one: a removed member can still name the leader, and one that is down costs nothing.
  * <p>
  * The configured address of a member has priority until the cluster reports a new one, since a client may use another
- * channel or network than the members.
+ * channel or network than the members. If another member answers there, the client corrects the id.
  */
 public final class Members
 {
     /** A request names its member in these lowest bits of its correlation id. */
     private static final int INDEX_BITS = 16;
 
-    private final int configuredCount;
     private final int streamGroup;
+    private int configuredCount;
     private Member[] members = {};
     private long reportIndex = -1;
     /** The identity of the cluster that has sent the latest report; 0 if it had none. */
@@ -42,6 +42,15 @@ public final class Members
         members = Arrays.copyOf(members, members.length + 1);
         members[member.index] = member;
         return member;
+    }
+
+    /**
+     * Treats all members but the first like reported ones, which the next report may remove. A member's own client has
+     * no settings from which an operator could remove them.
+     */
+    public void configureOnlyFirst()
+    {
+        configuredCount = 1;
     }
 
     /** By their index. Not a copy, so that a loop allocates nothing. */
@@ -166,6 +175,54 @@ public final class Members
             member.reported = endpoint;
             member.isExpected = true;
         }
+    }
+
+    /**
+     * Corrects the configured addresses at which another member of the reported cluster has answered. The ids may be
+     * swapped, or one name may lead to any member, as that of a Kubernetes Service does.
+     *
+     * @return whether anything has changed. Then the client must connect again.
+     */
+    public boolean correctIds(final long nowNs)
+    {
+        boolean hasChanged = false;
+        for (int i = 0; i < configuredCount; i++)
+        {
+            final Member wrong = members[i];
+            final Member named = null == wrong.answer || wrong.id == wrong.answeredId ? null : withId(wrong.answeredId);
+            // If the cluster itself has this address for the id, the settings are not at fault.
+            if (null != named && null != named.reported && 0 != reportIdentity && reportIdentity == wrong.identity &&
+                !wrong.endpoint.equals(wrong.reported) && !wrong.endpoint.isIpc() && !named.endpoint.isIpc())
+            {
+                hasChanged |= correctId(wrong, named, nowNs);
+            }
+        }
+        return hasChanged;
+    }
+
+    /** @param named the entry with the id of the member that answers at the other entry's address. */
+    private boolean correctId(final Member wrong, final Member named, final long nowNs)
+    {
+        final int spareId = wrong.id;
+        final ClientEndpoint spareAddress = wrong.reported;
+        if (isConfigured(named) && null != named.answer && named.id == named.answeredId)
+        {
+            if (null != spareAddress)
+            {
+                wrong.tryReported(nowNs);
+            }
+            return null != spareAddress;
+        }
+        // The other one of two swapped addresses is right after this. A reported address leads to the same member.
+        wrong.rename(named.id, named.reported);
+        named.rename(spareId, spareAddress);
+        named.isExpected = isConfigured(named) || null != spareAddress;
+        if (!isConfigured(named) && null != spareAddress)
+        {
+            named.moveTo(spareAddress, nowNs);
+            named.answer = null;
+        }
+        return true;
     }
 
     /** Forgets the latest report if the configured members have turned out to belong to another cluster. */

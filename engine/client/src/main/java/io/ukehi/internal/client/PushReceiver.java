@@ -58,6 +58,7 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
     private boolean isProgressRefused;
     /** The index from which on messages are wanted, while their first number is not known; then 0. */
     private long sinceIndex;
+    private long completeBefore;
     private boolean isAnyMissing;
     private String refusal;
     private long nowNs;
@@ -183,6 +184,7 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
             at = messageOffset + BitUtil.align(messageLength, Long.BYTES);
             if (0 == record.number())
             {
+                completeBefore = record.index();
                 passTo(record.index());
             }
             else if (record.number() >= next && record.index() >= firstIndex)
@@ -320,7 +322,22 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
         }
     }
 
-    boolean isClosed()
+    /** While it is paused, the receiver grants no further credit. Messages that are in flight still arrive. */
+    public void pause(final boolean isPaused)
+    {
+        receiver.pause(isPaused);
+    }
+
+    /**
+     * The index of the log before which a leader has last said that it has sent all messages; 0 if none has. For a
+     * session, only a leader that hands over its leadership says so.
+     */
+    public long completeBefore()
+    {
+        return completeBefore;
+    }
+
+    public boolean isClosed()
     {
         return isClosed;
     }

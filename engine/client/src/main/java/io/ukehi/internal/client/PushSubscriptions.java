@@ -3,7 +3,6 @@ package io.ukehi.internal.client;
 import io.ukehi.codecs.client.StreamDataDecoder;
 import io.ukehi.push.Position;
 import io.ukehi.push.PushListener;
-import io.ukehi.push.PushSubscription;
 import java.util.ArrayList;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -37,13 +36,13 @@ public final class PushSubscriptions
     }
 
     /** Receives the messages to the client's sessions, from the first one of the present session on. */
-    public PushSubscription toSession(final PushListener listener)
+    public PushReceiver toSession(final PushListener listener)
     {
         if (null != ofSession)
         {
             ofSession.close();
         }
-        ofSession = add(PushReceiver.SESSION, 0, new Position(0, 0, 1), 0, new byte[0], listener);
+        ofSession = add(PushReceiver.SESSION, 0, Position.FIRST, 0, new byte[0], listener);
         return ofSession;
     }
 
@@ -54,7 +53,7 @@ public final class PushSubscriptions
     }
 
     /** Receives the messages of a topic; see {@link PushReceiver}. */
-    public PushSubscription toTopic(
+    public PushReceiver toTopic(
         final long topic, final Position from, final int filterOffset, final byte[] filter, final PushListener listener)
     {
         // A program may store the position before it polls.

@@ -77,6 +77,7 @@ public final class StreamReceiver
     private long heardNs;
     private boolean isAsked;
     private boolean isAnswered;
+    private boolean isPaused;
 
     /**
      * @param firstId      number of the first subscription; the following ones rise. No two receivers of a client may
@@ -165,6 +166,12 @@ public final class StreamReceiver
         return nowNs - heardNs;
     }
 
+    /** While it is paused, the receiver keeps its subscription alive, but grants no further credit. */
+    void pause(final boolean isSo)
+    {
+        isPaused = isSo;
+    }
+
     /** Grants credit, or asks again. Returns work done. */
     public int doWork(final long nowNs)
     {
@@ -172,13 +179,13 @@ public final class StreamReceiver
         {
             return 0;
         }
-        final boolean isDue = received + windowLength - granted >= windowLength / 2;
+        final boolean isDue = !isPaused && received + windowLength - granted >= windowLength / 2;
         return isDue || !isAsked || nowNs - askedNs >= intervalNs ? ask(nowNs) : 0;
     }
 
     private int ask(final long nowNs)
     {
-        final long credit = received + windowLength;
+        final long credit = isPaused ? granted : received + windowLength;
         final boolean isSent = isAnswered ?
             member.send(id, source, SAME_POSITION, credit, NOTHING) :
             member.send(id, source, position, credit, sourceBytes);

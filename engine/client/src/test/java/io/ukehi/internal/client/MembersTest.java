@@ -1,7 +1,10 @@
 package io.ukehi.internal.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.codecs.client.ConnectCode;
 import java.util.ArrayList;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
@@ -40,5 +43,49 @@ class MembersTest
         assertEquals(known, after(5, "1=a:7,4=d:4"));
         assertEquals(known, after(7, "rubbish"));
         assertEquals(known, after(8, ""));
+    }
+
+    @Test
+    void shouldNoLongerExpectARemovedMemberUnlessAnOperatorHasNamedIt()
+    {
+        after(4, "1=a:1");
+        assertTrue(members.withId(2).isExpected);
+        members.configureOnlyFirst();
+        after(5, "1=a:1");
+        assertFalse(members.withId(2).isExpected);
+    }
+
+    /** The endpoints after the configured addresses have answered with these ids, again and again. */
+    private static String corrected(final String configured, final int... answeredIds)
+    {
+        final Members known = new Members(ClientEndpoint.parse(configured, 0, new ArrayList<>()), 0, 0);
+        known.onReport(7, 1, "1=a:1,2=b:2,3=c:3", 0);
+        for (int i = 0; i < answeredIds.length; i++)
+        {
+            known.all()[i].answer = ConnectCode.REDIRECT;
+            known.all()[i].answeredId = answeredIds[i];
+            known.all()[i].identity = 7;
+            known.correctIds(0);
+        }
+        known.correctIds(0);
+        assertFalse(known.correctIds(0), "the ids have settled");
+        return Arrays.stream(known.all()).filter(member -> member.isExpected).map(member -> "" + member.endpoint)
+            .sorted().toList().toString();
+    }
+
+    @Test
+    void shouldCorrectWrongIdsAndKeepTheConfiguredAddresses()
+    {
+        assertEquals("[1=a:1, 2=service:9, 3=c:3]", corrected("1=service:9", 2));
+        assertEquals("[1=a:1, 2=service:9, 3=c:3]", corrected("9=service:9", 2));
+        assertEquals("[1=a:1, 2=service:9, 3=c:3]", corrected("1=service:9,2=service:9,3=service:9", 2, 2, 2));
+        assertEquals("[1=y:2, 2=x:1, 3=c:3]", corrected("1=x:1,2=y:2", 2, 1));
+        assertEquals("[1=z:3, 2=x:1, 3=y:2]", corrected("1=x:1,2=y:2,3=z:3", 2, 3, 1));
+    }
+
+    @Test
+    void shouldLeaveAnAddressAloneThatTheClusterItselfHasForTheId()
+    {
+        assertEquals("[1=a:1, 2=b:2, 3=c:3]", corrected("1=a:1", 2));
     }
 }

@@ -17,6 +17,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -67,13 +68,9 @@ final class LockCommand implements Callable<Integer>
         final String lock = lockName();
         try (UkehiClient client = UkehiClient.connect(cluster.contextOf(List.of(StoreInput.key(name)))))
         {
-            final LeaderLease lease = new LeaderLease(
-                new KvClient(client), lock, TimeUnit.SECONDS.toNanos(leaseSeconds));
-            if (!acquire(client, lease))
-            {
-                throw new IllegalStateException("another client holds the lock \"" + name + "\"");
-            }
-            return run(client, lease);
+            final KvClient store = new KvClient(client);
+            return run(client, acquire(client, () ->
+                new LeaderLease(store, lock, TimeUnit.SECONDS.toNanos(leaseSeconds))));
         }
     }
 
@@ -158,32 +155,50 @@ final class LockCommand implements Callable<Integer>
         return Math.min(leaseNs / GRACE_PART, TimeUnit.MILLISECONDS.toNanos(GRACE_MS));
     }
 
-    private boolean acquire(final UkehiClient client, final LeaderLease lease) throws InterruptedException
+    private LeaderLease acquire(final UkehiClient client, final Supplier<LeaderLease> leases)
+        throws InterruptedException
     {
         final long deadlineNs = System.nanoTime() + cluster.timeoutNs();
-        hold(client, lease);
-        while (!lease.isHeld(System.nanoTime() + 2 * graceNs(client)))
+        final LeaderLease lease = leases.get();
+        UkehiClientException problem = hold(client, lease);
+        while (!lasts(client, lease) && System.nanoTime() - deadlineNs < 0)
         {
-            if (System.nanoTime() - deadlineNs >= 0)
-            {
-                return false;
-            }
             Thread.sleep(POLL_MS);
-            hold(client, lease);
+            problem = hold(client, lease);
         }
-        return true;
+        if (lasts(client, lease))
+        {
+            return lease;
+        }
+        // A new lease asks at once, so the message does not rest on an old answer.
+        final LeaderLease last = leases.get();
+        problem = null == problem ? hold(client, last) : problem;
+        if (lasts(client, last))
+        {
+            return last;
+        }
+        throw new IllegalStateException(null == problem ? "another client holds the lock \"" + name + "\"" :
+            "the lock \"" + name + "\" was not acquired in time: " + problem.getMessage());
     }
 
-    private static void hold(final UkehiClient client, final LeaderLease lease)
+    private boolean lasts(final UkehiClient client, final LeaderLease lease)
+    {
+        return lease.isHeld(System.nanoTime() + 2 * graceNs(client));
+    }
+
+    /** Returns null if the cluster has answered, or was not asked. */
+    private static UkehiClientException hold(final UkehiClient client, final LeaderLease lease)
     {
         try
         {
             client.poll((correlationId, outcome, code, index, token, buffer, offset, length) -> {});
             lease.doWork(System.nanoTime());
+            return null;
         }
-        catch (final UkehiClientException ignore)
+        catch (final UkehiClientException ex)
         {
             // There may be no leader at this moment. The lock stays held until its lease ends.
+            return ex;
         }
     }
 }

@@ -1,0 +1,123 @@
+package io.ukehi.client;
+
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * Hands the calls and subscriptions of any thread to the thread of an {@link AsyncClient}. It limits the calls in
+ * flight, and takes nothing after the client was closed. Thread-safe.
+ */
+final class Admission
+{
+    private static final long MAX_BYTES = 32 * 1024 * 1024;
+
+    final Queue<AsyncCall<?>> calls = new ConcurrentLinkedQueue<>();
+    final Queue<MessageFeed> feeds = new ConcurrentLinkedQueue<>();
+    final NumberedCalls numbered = new NumberedCalls();
+
+    private final int maxCount;
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Condition hasRoom = lock.newCondition();
+    private int count;
+    private long bytes;
+    private volatile boolean isClosed;
+
+    Admission(final int maxCount)
+    {
+        this.maxCount = maxCount;
+    }
+
+    /**
+     * Takes a call, and waits for room if that is needed.
+     *
+     * @param isCallback whether the caller is a thread of the client. These make the room, so they cannot wait for it.
+     * @return null, or else why the call is not taken.
+     */
+    UkehiClientException admit(final AsyncCall<?> call, final boolean isCallback)
+    {
+        lock.lock();
+        try
+        {
+            final UkehiClientException refusal = awaitRoom(call.rules.timeoutNs, isCallback);
+            if (null == refusal)
+            {
+                calls.add(call);
+                count++;
+                bytes += call.length;
+            }
+            else if (call instanceof AsyncCall.Command<?> command)
+            {
+                numbered.onNotSent(command);
+            }
+            return refusal;
+        }
+        finally
+        {
+            lock.unlock();
+        }
+    }
+
+    private UkehiClientException awaitRoom(final long waitNs, final boolean isCallback)
+    {
+        final int factor = isCallback ? 2 : 1;
+        long leftNs = isCallback ? 0 : waitNs;
+        while (!isClosed && (count >= factor * maxCount || bytes >= factor * MAX_BYTES))
+        {
+            if (leftNs <= 0)
+            {
+                return new ClientTimeoutException("no room for the call" +
+                    (isCallback ? " of a callback" : Explanations.within(waitNs)) + ": " + count + " calls with " +
+                    bytes + " bytes are in flight (" + ClientContext.MAX_OUTSTANDING_PROP_NAME + ")");
+            }
+            try
+            {
+                leftNs = hasRoom.awaitNanos(leftNs);
+            }
+            catch (final InterruptedException ex)
+            {
+                Thread.currentThread().interrupt();
+                return new UkehiClientException("interrupted while waiting for room; nothing was applied", ex);
+            }
+        }
+        return isClosed ? Explanations.closed() : null;
+    }
+
+    /** Takes a subscription. Returns false if the client is closed. */
+    boolean admit(final MessageFeed feed)
+    {
+        lock.lock();
+        try
+        {
+            return !isClosed && feeds.add(feed);
+        }
+        finally
+        {
+            lock.unlock();
+        }
+    }
+
+    /** A call with this length is no longer in flight. */
+    void free(final int length)
+    {
+        lock.lock();
+        count--;
+        bytes -= length;
+        hasRoom.signalAll();
+        lock.unlock();
+    }
+
+    void close()
+    {
+        lock.lock();
+        isClosed = true;
+        hasRoom.signalAll();
+        lock.unlock();
+    }
+
+    boolean isClosed()
+    {
+        return isClosed;
+    }
+}

@@ -1,0 +1,182 @@
+package io.ukehi.client;
+
+import io.ukehi.internal.thread.ProcessHold;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.agrona.ErrorHandler;
+
+/**
+ * The threads of an {@link AsyncClient}: one runs its {@link AsyncCalls}, {@link Callbacks} completes the futures, and
+ * each subscription has one for its listener. All are daemons.
+ */
+final class ClientThreads implements AsyncClient.Runner
+{
+    private static final long CLOSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long LISTENER_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
+
+    /** A subscription asks for no more messages while so many bytes wait for its listener. */
+    private static final int MAX_WAITING_BYTES = 1024 * 1024;
+
+    private final ClientContext ctx;
+    private final Admission admission;
+    private final ErrorHandler errors;
+    private final Callbacks callbacks;
+    private final AsyncCalls calls;
+    private final Thread thread = Thread.ofPlatform().name("ukehi-client").daemon().unstarted(this::run);
+    private final Queue<Thread> listenerThreads = new ConcurrentLinkedQueue<>();
+    /** Null until the client's thread has opened it. */
+    private volatile ClientCore core;
+    private ProcessHold hold = ProcessHold.NONE;
+
+    /** @param core null if the client's thread shall open it. */
+    ClientThreads(final ClientContext ctx, final Admission admission, final ClientCore core)
+    {
+        this.ctx = ctx;
+        this.admission = admission;
+        this.core = core;
+        errors = null == ctx.errorHandler() ? Throwable::printStackTrace : ctx.errorHandler();
+        callbacks = new Callbacks(errors, admission::free, ctx.messageTimeoutNs(),
+            new CallbackThreads(CallbackThreads.MAX_PLATFORM_THREADS));
+        calls = new AsyncCalls(admission, callbacks::add);
+    }
+
+    /** Returns this. */
+    ClientThreads start()
+    {
+        // A member's own client must not keep the process alive after that member has failed.
+        hold = ctx.isOfMember ? ProcessHold.NONE : ProcessHold.take();
+        try
+        {
+            thread.start();
+            return this;
+        }
+        catch (final Throwable ex)
+        {
+            hold.close();
+            throw ex;
+        }
+    }
+
+    /** Opens the core of an {@link AsyncClient} that has not waited for a leader. */
+    static ClientCore open(final ClientContext ctx)
+    {
+        return (null == ctx.sender() ? UkehiClient.openForQueries(ctx) : UkehiClient.open(ctx)).core;
+    }
+
+    private void run()
+    {
+        hold.shareWithThread();
+        final Throwable failure = work();
+        try
+        {
+            finish(failure);
+        }
+        finally
+        {
+            hold.close();
+        }
+    }
+
+    /** Returns what has ended the client; null if it was closed. */
+    private Throwable work()
+    {
+        try
+        {
+            core = null == core ? open(ctx) : core;
+            calls.start(core);
+            while (!admission.isClosed() && cycle())
+            {
+                callbacks.watch(System.nanoTime());
+            }
+            final long deadlineNs = System.nanoTime() + CLOSE_TIMEOUT_NS;
+            while (!calls.isEmpty() && System.nanoTime() - deadlineNs < 0 && cycle())
+            {
+                callbacks.watch(System.nanoTime());
+            }
+            return null;
+        }
+        catch (final Throwable ex)
+        {
+            return ex;
+        }
+    }
+
+    /** Returns false if the client cannot go on: the program has closed its Aeron client, or interrupts this thread. */
+    private boolean cycle()
+    {
+        core.idleStrategy.idle(calls.doWork());
+        return !core.isClosed() && !Thread.interrupted();
+    }
+
+    private void finish(final Throwable failure)
+    {
+        admission.close();
+        calls.abandon(failure);
+        try
+        {
+            if (null != core)
+            {
+                core.close();
+            }
+        }
+        finally
+        {
+            callbacks.finish();
+            awaitListeners();
+        }
+        if (null != failure)
+        {
+            errors.onError(failure);
+        }
+    }
+
+    /** So the positions of subscriptions are final when the client is closed, unless a listener blocks. */
+    private void awaitListeners()
+    {
+        final long deadlineNs = System.nanoTime() + LISTENER_TIMEOUT_NS;
+        while (listenerThreads.stream().anyMatch(Thread::isAlive) && System.nanoTime() - deadlineNs < 0)
+        {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+        }
+    }
+
+    @Override
+    public void wake()
+    {
+        if (null != core)
+        {
+            core.transport.port.wake();
+        }
+        // With the media driver of another process, the idle strategy parks the thread.
+        LockSupport.unpark(thread);
+    }
+
+    @Override
+    public boolean isOwnThread()
+    {
+        return callbacks.isCurrentThread() || Thread.currentThread() == thread;
+    }
+
+    @Override
+    public AsyncSubscription startSubscription()
+    {
+        final AsyncSubscription subscription = new AsyncSubscription(MAX_WAITING_BYTES, this::wake, errors);
+        listenerThreads.removeIf(listener -> !listener.isAlive());
+        listenerThreads.add(Thread.ofPlatform().name("ukehi-client-messages").daemon().start(subscription::deliverAll));
+        return subscription;
+    }
+
+    @Override
+    public boolean hasEnded()
+    {
+        return !thread.isAlive();
+    }
+
+    @Override
+    public void awaitEnd() throws InterruptedException
+    {
+        thread.join();
+    }
+}

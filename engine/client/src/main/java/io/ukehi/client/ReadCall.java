@@ -1,0 +1,122 @@
+package io.ukehi.client;
+
+import io.ukehi.codecs.client.Consistency;
+import io.ukehi.codecs.client.QueryCode;
+import java.util.concurrent.TimeUnit;
+import org.agrona.DirectBuffer;
+
+/**
+ * Sends a query again until it is answered or the timeout has passed: to the present leader, or to one member after
+ * another. That is safe, because a query changes nothing.
+ */
+final class ReadCall extends ClientCall
+{
+    /** A query without an answer is sent again after this time, then after twice as long, and so on. */
+    private static final long FIRST_TRY_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** The correlation id of the attempt in flight; 0 if there is none. */
+    long id;
+
+    private Consistency consistency;
+    private long maxLagNs;
+    private int memberId;
+    private DirectBuffer buffer;
+    private int offset;
+    private int length;
+    /** When the attempt in flight is given up, or the next one begins. */
+    private long dueNs;
+    private long tryNs;
+    private QueryCode refusal;
+
+    /** The parameters are those of {@link UkehiClient#offerQuery}. The buffer must not change. Returns this. */
+    ReadCall wrap(
+        final Consistency newConsistency,
+        final long newMaxLagNs,
+        final int newMemberId,
+        final DirectBuffer newBuffer,
+        final int newOffset,
+        final int newLength)
+    {
+        consistency = newConsistency;
+        maxLagNs = newMaxLagNs;
+        memberId = newMemberId;
+        buffer = newBuffer;
+        offset = newOffset;
+        length = newLength;
+        return this;
+    }
+
+    @Override
+    void start(final ClientCore ofClient)
+    {
+        super.start(ofClient);
+        dueNs = beganNs();
+        tryNs = FIRST_TRY_NS;
+        refusal = QueryCode.NULL_VAL;
+        if (Consistency.STALE != consistency)
+        {
+            core.session.commands.unhandled.onRequest(beganNs());
+        }
+    }
+
+    @Override
+    boolean advance(final long nowNs)
+    {
+        if (isEnded() || !isOverdue(nowNs) && nowNs - dueNs < 0)
+        {
+            return isEnded();
+        }
+        forgetAttempt();
+        if (failIfAny(core.refusal()))
+        {
+            return true;
+        }
+        if (isOverdue(nowNs))
+        {
+            return end(Explanations.notAnswered(core, refusal, timeoutNs));
+        }
+        final long result = core.offerQuery(consistency, maxLagNs, memberId, buffer, offset, length);
+        if (result > 0)
+        {
+            id = result;
+            dueNs = nowNs + tryNs;
+        }
+        return UkehiClient.MESSAGE_TOO_LARGE == result && end(Explanations.refused(QueryCode.REJECTED_TOO_LARGE));
+    }
+
+    /** The member that was asked may have ended. */
+    private void forgetAttempt()
+    {
+        if (0 != id)
+        {
+            core.queries.forget(id);
+            id = 0;
+            tryNs *= 2;
+        }
+    }
+
+    /** The attempt in flight has ended. Returns whether it has brought the answer. */
+    boolean onAnswer(final QueryCode code, final DirectBuffer answer, final int answerOffset, final int answerLength)
+    {
+        id = 0;
+        if (QueryCode.ANSWERED == code)
+        {
+            return end(null);
+        }
+        if (Explanations.isFinal(code))
+        {
+            end(Explanations.refused(code, Explanations.failureOf(code, answer, answerOffset, answerLength)));
+        }
+        refusal = code;
+        // A member that has refused would only refuse again at once.
+        dueNs = core.clock.nanoTime() + core.ctx.backoffMinNs() / 4;
+        return false;
+    }
+
+    /** Nobody wants the answer any more. */
+    void drop()
+    {
+        forgetAttempt();
+        buffer = null;
+    }
+}

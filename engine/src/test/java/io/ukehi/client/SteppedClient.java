@@ -1,0 +1,123 @@
+package io.ukehi.client;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+
+/**
+ * An {@link AsyncClient} without threads. The simulator decides when the client works, when a future completes, and
+ * when a listener gets a message. The one thread counts as the client's own, so no call waits for room.
+ */
+public final class SteppedClient
+{
+    public final AsyncClient client;
+
+    private final Queue<Runnable> completions = new ArrayDeque<>();
+    private final List<AsyncSubscription> subscriptions = new ArrayList<>();
+    private final ClientCore core;
+    private final int maxWaitingBytes;
+    private Admission admission;
+    private AsyncCalls calls;
+
+    /** @param maxWaitingBytes of a subscription's messages. */
+    public SteppedClient(final ClientContext ctx, final int maxWaitingBytes)
+    {
+        this.maxWaitingBytes = maxWaitingBytes;
+        core = ClientThreads.open(ctx);
+        client = new AsyncClient(ctx, this::start);
+    }
+
+    private AsyncClient.Runner start(final Admission ofClient)
+    {
+        admission = ofClient;
+        calls = new AsyncCalls(admission, (length, completion) -> completions.add(() ->
+        {
+            admission.free(length);
+            completion.run();
+        }));
+        calls.start(core);
+        return new Steps();
+    }
+
+    /** One cycle of the client's thread. Returns work done. */
+    public int doWork()
+    {
+        return calls.doWork();
+    }
+
+    /** Completes the futures of the calls that have ended. Returns their number. */
+    public int runCallbacks()
+    {
+        int count = 0;
+        for (; !completions.isEmpty(); count++)
+        {
+            completions.remove().run();
+        }
+        return count;
+    }
+
+    /** Gives each subscription's listener up to so many events. */
+    public void deliver(final int maxCount)
+    {
+        for (final AsyncSubscription subscription : List.copyOf(subscriptions))
+        {
+            for (int i = 0; i < maxCount && subscription.deliverNext(); i++)
+            {
+                subscriptions.removeIf(other -> other.ended().isDone());
+            }
+        }
+    }
+
+    public ClientStats stats()
+    {
+        return core.stats;
+    }
+
+    public long sessionId()
+    {
+        return core.session.life.ownedId();
+    }
+
+    /** What the client's thread does when the calls in flight have had their time. */
+    public void close()
+    {
+        client.close();
+        calls.abandon(null);
+        core.close();
+        runCallbacks();
+        deliver(1);
+    }
+
+    private final class Steps implements AsyncClient.Runner
+    {
+        @Override
+        public void wake()
+        {
+        }
+
+        @Override
+        public boolean isOwnThread()
+        {
+            return true;
+        }
+
+        @Override
+        public AsyncSubscription startSubscription()
+        {
+            subscriptions.add(new AsyncSubscription(maxWaitingBytes, this::wake, error -> {}));
+            return subscriptions.getLast();
+        }
+
+        @Override
+        public boolean hasEnded()
+        {
+            return core.isClosed();
+        }
+
+        @Override
+        public void awaitEnd()
+        {
+        }
+    }
+}
