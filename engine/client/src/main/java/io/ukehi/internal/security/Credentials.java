@@ -214,6 +214,12 @@ public final class Credentials
         }
     }
 
+    /** The name in this process's own certificate. */
+    public String ownName() throws CertificateException
+    {
+        return nameOf(chain.getFirst());
+    }
+
     Credentials check(final boolean isMember) throws GeneralSecurityException
     {
         verify(chain, Instant.now());

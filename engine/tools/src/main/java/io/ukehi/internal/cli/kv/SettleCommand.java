@@ -4,9 +4,13 @@ import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.cli.common.ClusterCommand;
 import io.ukehi.internal.cli.common.ClusterOptions;
+import io.ukehi.internal.security.Credentials;
 import io.ukehi.once.RequestKey;
 import io.ukehi.once.Settlement;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
 import java.time.Instant;
+import org.agrona.Strings;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -15,7 +19,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "settle",
     description = "Finds out whether a command with a request key was applied, and bars the key if none was. Exit " +
-        "code 1 if none was applied, 4 if that is unknown.",
+        "code 1 if none was applied, 4 if that is unknown. With security, this covers only the commands that " +
+        "were sent with the name in this certificate.",
     exitCodeOnExecutionException = ClusterOptions.EXIT_UNKNOWN)
 public final class SettleCommand extends ClusterCommand
 {
@@ -29,7 +34,7 @@ public final class SettleCommand extends ClusterCommand
 
     /** The key does not say to which group its command went, so this asks all of them. */
     @Override
-    public Integer call()
+    public Integer call() throws CertificateException
     {
         final Instant firstSent = null == ageNs ? null : Instant.now().minusNanos(ageNs);
         boolean isForgotten = false;
@@ -52,7 +57,21 @@ public final class SettleCommand extends ClusterCommand
                 "outcome", "forgotten");
             return ClusterOptions.EXIT_UNKNOWN;
         }
-        output.print("never applied, and now barred", "outcome", "neverApplied");
+        printNeverApplied(cluster.given().securityDirectoryName());
         return 1;
+    }
+
+    /** With security the cluster has looked only at the keys of one name, and the request may be another client's. */
+    private void printNeverApplied(final String securityDirectory) throws CertificateException
+    {
+        if (Strings.isEmpty(securityDirectory))
+        {
+            output.print("never applied, and now barred", "outcome", "neverApplied");
+            return;
+        }
+        final String owner = Credentials.load(Path.of(securityDirectory), false).ownName();
+        output.print("never applied for \"" + owner + "\", and now barred only for that name. Each certificate's " +
+            "name has its own keys: to settle another client's request, use that client's certificate",
+            "outcome", "neverApplied", "owner", owner);
     }
 }
