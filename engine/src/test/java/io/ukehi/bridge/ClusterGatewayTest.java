@@ -415,7 +415,7 @@ class ClusterGatewayTest
         echo(client, "echo 1");
         client.received.clear();
         final long oldTerm = client.cluster.leadershipTermId();
-        cluster.nodes[cluster.awaitLeader()].close();
+        cluster.nodes[cluster.awaitLeader()].stepDown();
         awaitLast(client, "new leader 0");
 
         final UnsafeBuffer late = new UnsafeBuffer(new byte[AeronCluster.SESSION_HEADER_LENGTH + 4]);
@@ -429,6 +429,43 @@ class ClusterGatewayTest
             client.received.stream().filter(message -> !message.startsWith("new leader")).toList());
     }
 
+    /** The service answers only as leader, and the client sends without a pause. */
+    @Tag("long")
+    @Test
+    void shouldLoseNoAnswerAtPlannedChangesOfLeader()
+    {
+        start(3, context -> context);
+        cluster.gateway(cluster.gatewayContext(0));
+        final Client client = cluster.connect(cluster.toGateway());
+        final List<String> sent = new ArrayList<>();
+        for (int round = 0; round < 5; round++)
+        {
+            final int oldLeader = cluster.awaitLeader();
+            final int newLeader = oldLeader % 3 + 1;
+            final int startCount = sent.size();
+            final long[] endCount = {Long.MAX_VALUE};
+            cluster.await(() ->
+            {
+                final String message = "leader " + sent.size();
+                if (client.cluster.offer(ScriptedService.ascii(message), 0, message.length()) > 0)
+                {
+                    sent.add(message);
+                }
+                if (cluster.nodes[newLeader].isLeader())
+                {
+                    endCount[0] = Math.min(endCount[0], sent.size() + 20);
+                }
+                else if (sent.size() == startCount + 20)
+                {
+                    cluster.nodes[oldLeader].transferLeadership(newLeader);
+                }
+                return sent.size() >= endCount[0];
+            });
+            awaitLast(client, sent.getLast());
+        }
+        assertEquals(sent, client.received);
+    }
+
     /** A client may therefore send again what is unanswered when it hears of the new leader. */
     @Tag("long")
     @Test
@@ -440,6 +477,7 @@ class ClusterGatewayTest
         echo(client, "echo 1");
         client.received.clear();
         final int oldLeader = cluster.awaitLeader();
+        final AtomicBoolean hasSteppedDown = new AtomicBoolean();
         final List<String> sent = new ArrayList<>();
         cluster.await(() ->
         {
@@ -452,9 +490,9 @@ class ClusterGatewayTest
                     sent.add(message);
                 }
             }
-            if (!client.received.isEmpty() && cluster.nodes[oldLeader].isLeader())
+            if (!client.received.isEmpty() && !hasSteppedDown.getAndSet(true))
             {
-                cluster.nodes[oldLeader].transferLeadership(oldLeader % 3 + 1);
+                cluster.nodes[oldLeader].stepDown();
             }
             return hasNews;
         });

@@ -23,7 +23,10 @@ public final class ClusterGateway implements AutoCloseable
     /** What clients learn when the leader of Ukehi changes. */
     public enum LeaderChanges
     {
-        /** They get {@code onNewLeader}, and messages in flight may be lost, as in Aeron Cluster. The default. */
+        /**
+         * They get {@code onNewLeader}, and messages in flight may be lost, as in Aeron Cluster. They learn nothing of
+         * a planned change that has lost no message. The default.
+         */
         TOLD,
         /**
          * They learn nothing, and no message is lost in either direction. The service must send its messages on all

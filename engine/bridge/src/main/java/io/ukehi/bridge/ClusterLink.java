@@ -11,6 +11,7 @@ import io.ukehi.client.Outcome;
 import io.ukehi.client.ReplyListener;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.codecs.client.ReplyCode;
+import io.ukehi.internal.client.PushReceiver;
 import io.ukehi.push.PushListener;
 import org.agrona.DirectBuffer;
 
@@ -56,6 +57,7 @@ final class ClusterLink implements PushListener
     }
 
     private final UkehiClient client;
+    private final PushReceiver messages;
     private final Listener listener;
     private final DirectBuffer greeting;
     private final ReplyListener replies = this::onReply;
@@ -90,13 +92,22 @@ final class ClusterLink implements PushListener
         this.client = client;
         this.listener = listener;
         greeting = GatewayProtocol.greeting(identity);
-        client.receive(this);
+        messages = (PushReceiver)client.receive(this);
     }
 
     /** Whether the cluster has a leader that this gateway reaches. */
     boolean isUsable()
     {
         return isAttached && UkehiClient.State.CONNECTED == client.state();
+    }
+
+    /**
+     * Whether the change of leader before an entry was planned, and the earlier leader has sent all of its messages.
+     * Commands are never lost, so clients need not hear of such a change.
+     */
+    boolean isCompleteBefore(final long index)
+    {
+        return index == messages.completeBefore();
     }
 
     /** Why the gateway cannot go on; null if it can. */

@@ -504,7 +504,8 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
         }
         else if (GatewayProtocol.LISTED == event.correlationId() && State.OPEN == session.state)
         {
-            session.nextTerm = isTellingLeaders ? Math.max(index, session.nextTerm) : session.nextTerm;
+            final boolean isNews = isTellingLeaders && !link.isCompleteBefore(index);
+            session.nextTerm = isNews ? Math.max(index, session.nextTerm) : session.nextTerm;
         }
         else if (isTakenOver)
         {

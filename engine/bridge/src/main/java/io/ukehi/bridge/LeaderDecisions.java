@@ -120,6 +120,12 @@ final class LeaderDecisions implements Decider
         return state.isGateway(sessionId);
     }
 
+    @Override
+    public boolean hasUndecidedMessages()
+    {
+        return state.ownMessages.count() > 0;
+    }
+
     /** Nothing shows that the snapshot restores the service, and Aeron Cluster has perhaps never asked for one. */
     @Override
     public boolean hasDefaultSnapshots()

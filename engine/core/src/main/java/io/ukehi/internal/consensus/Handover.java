@@ -19,6 +19,9 @@ final class Handover
     private long askDueNs;
     private long giveWayNs;
     private boolean hasAsked;
+    /** Until then the target is not asked while readers still wait for messages. */
+    private long patienceEndNs;
+    boolean areReadersWaiting;
 
     Handover(final RaftState state, final Replicators replicators)
     {
@@ -85,6 +88,7 @@ final class Handover
         target = targetId;
         deadlineNs = state.nowNs() + state.longestTimeoutNs();
         askDueNs = state.nowNs();
+        patienceEndNs = state.nowNs() + state.longestTimeoutNs() / 2;
         return true;
     }
 
@@ -102,6 +106,7 @@ final class Handover
     void doWork()
     {
         if (NO_TARGET != target && state.nowNs() - askDueNs >= 0 &&
+            (!areReadersWaiting || state.nowNs() - patienceEndNs >= 0) &&
             replicators.of(target).matchIndex() == state.log.lastIndex() && ask(target))
         {
             askDueNs = state.nowNs() + state.config.heartbeatIntervalNs;

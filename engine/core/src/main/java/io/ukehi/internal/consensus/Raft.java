@@ -305,6 +305,12 @@ public final class Raft implements PeerHandler
         return state.isLeader() && leadership.handover.toSuccessor();
     }
 
+    /** While readers wait for messages that only this leader may have, a transfer waits for half of its time. */
+    public void readersWaiting(final boolean areWaiting)
+    {
+        leadership.handover.areReadersWaiting = areWaiting;
+    }
+
     /** Whether a transfer of leadership is in progress. */
     public boolean isTransferring()
     {

@@ -254,6 +254,10 @@ public final class PushSource implements StreamSource
             record.wrap(records, length).number(0).index(wanted.progress).length(0).reserved(0);
             length += progressLength;
         }
+        if (0 == length && PushReader.NONE == found && sendCompleteness(subscription, wanted))
+        {
+            return true;
+        }
         if (length > 0)
         {
             replica.checks().onStreamed();
@@ -280,6 +284,30 @@ public final class PushSource implements StreamSource
             subscription.holdUp();
         }
         return false;
+    }
+
+    /**
+     * A leader that hands over tells a paced reader when it has sent the messages of its whole log. A gateway then
+     * knows that the change loses nothing, even if its service sends only as leader.
+     */
+    private boolean sendCompleteness(final StreamSubscription subscription, final Wanted wanted)
+    {
+        final long end = replica.appliedIndex() + 1;
+        if (0 == wanted.pacedTerm || !replica.raft().isTransferring() || end <= replica.log().lastIndex() ||
+            end == wanted.sentProgress || subscription.isHalfSent())
+        {
+            return false;
+        }
+        record.wrap(records, 0).number(0).index(end).length(0).reserved(0);
+        // An answer to a message that the service has sent to itself may be lost, and to wait would not help.
+        if (!replica.decider().hasUndecidedMessages() &&
+            !subscription.send(wanted.reader.number(), records, 0, PushRecordEncoder.BLOCK_LENGTH))
+        {
+            return false;
+        }
+        wanted.sentProgress = end;
+        pushes.pacing.onComplete(wanted.place, end);
+        return true;
     }
 
     /** Without messages, progress goes only with the answer to a request. */

@@ -379,6 +379,8 @@ public final class Replica
             applier.deciderHost().hasFollowed = true;
         }
         int workCount = raft.doTimers();
+        raft.readersWaiting(
+            raft.isTransferring() && !applier.pushes().pacing.areAllComplete(log.lastIndex() + 1, nowNs));
         workCount += raft.doReplication();
         workCount += log.flush();
         final long committedTo = raft.commitIndex();

@@ -30,6 +30,12 @@ public interface Decider
         return false;
     }
 
+    /** Whether this member has messages that wait for a decision. Another leader may not have them. */
+    default boolean hasUndecidedMessages()
+    {
+        return false;
+    }
+
     /** Whether the member takes snapshots that neither an operator nor a setting has asked for. */
     default boolean hasDefaultSnapshots()
     {

@@ -18,6 +18,8 @@ public final class PushPacing
     {
         private long position;
         private long readNs;
+        /** The reader was told that it has all messages of the entries before this index. */
+        private long completeBefore;
         private boolean isListed;
     }
 
@@ -48,6 +50,25 @@ public final class PushPacing
         place.position = null == reader ? pages.tail : reader.position();
         place.readNs = nowNs;
         place.isListed = place.isListed || places.add(place);
+    }
+
+    /** A leader that hands over has told a reader that it has sent all messages of the entries before an index. */
+    public void onComplete(final Place place, final long index)
+    {
+        place.completeBefore = index;
+    }
+
+    /** Whether each reader that still reads was told that it has all messages before an index. */
+    public boolean areAllComplete(final long index, final long nowNs)
+    {
+        for (int i = 0; i < places.size(); i++)
+        {
+            if (places.get(i).completeBefore != index && nowNs - places.get(i).readNs < PATIENCE_NS)
+            {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** The reader's subscription has ended. */
