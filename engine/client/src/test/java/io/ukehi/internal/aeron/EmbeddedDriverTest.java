@@ -21,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
@@ -30,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a duty cycle needs from a media driver. Each of these has changed with some version of Aeron. */
-@Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class EmbeddedDriverTest
 {
     private static final int TERM_LENGTH = 64 * 1024;
@@ -67,7 +68,8 @@ class EmbeddedDriverTest
         {
             nowNs += STEP_NS;
             driver.invoke();
-            Thread.yield();
+            // On a busy machine, a yield would cost a whole time slice.
+            LockSupport.parkNanos(1);
         }
     }
 
