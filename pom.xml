@@ -30,8 +30,8 @@
         <module>engine/typed</module>
         <module>engine/tools</module>
         <module>engine</module>
-        <module>integrations/micrometer</module>
-        <module>integrations/spring-boot</module>
+        <module>src/integrations/micrometer</module>
+        <module>src/integrations/spring-boot</module>
         <module>src/examples</module>
         <module>src/packages</module>
         <module>benchmarks</module>
