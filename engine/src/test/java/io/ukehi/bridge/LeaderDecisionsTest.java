@@ -1,10 +1,12 @@
 package io.ukehi.bridge;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.ukehi.bridge.BridgedCluster.Client;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.NodeCounters;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,10 +21,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** What a service can tell from Aeron Cluster only across leaders and restarts. */
 @Timeout(90)
@@ -145,7 +143,7 @@ class LeaderDecisionsTest
 
     @Tag("long")
     @Test
-    void shouldTakeNoSnapshotUnlessAskedAndKeepALongOneOffTheHeap() throws IOException
+    void shouldTakeNoSnapshotUnlessAskedAndKeepALongOneOffTheHeap()
     {
         final Client client = start(1, 1, context -> context);
         final String line = "keep " + "x".repeat(4000);
@@ -160,10 +158,8 @@ class LeaderDecisionsTest
         cluster.awaitLeader();
         assertEquals(11_000, Collections.frequency(cluster.services[1].events, line));
         assertEquals(1, cluster.services[1].threads.size());
-        try (Stream<Path> files = Files.walk(directory))
-        {
-            assertTrue(files.noneMatch(file -> file.getFileName().toString().startsWith(".spool")));
-        }
+        // Only names are read, because the node renames and deletes segments meanwhile.
+        assertTrue(Stream.of(directory.resolve("node-1").toFile().list()).noneMatch(name -> name.startsWith(".spool")));
     }
 
     @Test
