@@ -28,6 +28,7 @@
             <item name="Changing your state machine" href="changing.html"/>
             <item name="Order book" href="order-book.html"/>
             <item name="Client" href="client.html"/>
+            <item name="IPC" href="ipc.html"/>
             <item name="The key-value store" href="store.html"/>
             <item name="Exactly once" href="exactly-once.html"/>
             <item name="Embedding" href="embedding.html"/>

@@ -104,7 +104,7 @@ class ArchitectureTest
         "testkit,               'fencing log once raft statemachine internal codecs', 'agrona'",
         "internal.events,       '', 'agrona'",
         "internal.thread,       '', 'agrona'",
-        "internal.shm,          '', 'agrona'",
+        "internal.shm,          'internal.thread', 'agrona'",
         "internal.tcp,          '', 'agrona'",
         "internal.security,     'statemachine internal.tcp', 'agrona tls'",
         "internal.connection,   'codecs.client', 'agrona'",
@@ -132,7 +132,7 @@ class ArchitectureTest
         "internal.records,      '', 'agrona'",
         "records,               'internal.records', 'agrona'",
         "typed,                 'client once push raft records statemachine table testkit', 'agrona'",
-        "internal.cli.common,   'client kv partition internal.http internal.events', 'agrona picocli'",
+        "internal.cli.common,   'client kv partition internal.client internal.http internal.events', 'agrona picocli'",
         "internal.cli.kv,       'client codecs.client kv once push raft statemachine tap internal.cli.common " +
             "internal.security internal.http', 'agrona picocli json'",
         "internal.cli.offline,  'fencing log internal', 'agrona picocli'",

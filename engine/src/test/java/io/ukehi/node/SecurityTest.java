@@ -1,5 +1,15 @@
 package io.ukehi.node;
 
+import static io.ukehi.Await.await;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import io.aeron.Aeron;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
@@ -46,6 +56,8 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
@@ -63,15 +75,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-
-import static io.ukehi.Await.await;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Members with security and their clients, in this process and on loopback. */
 class SecurityTest
@@ -605,6 +608,45 @@ class SecurityTest
             new KvClient(client).put("key", "1");
             assertEquals(sessionId, client.sessionId());
         }
+    }
+
+    @Tag("long")
+    @Test
+    void shouldKeepTheClusterAndTheKeysOfALocalClientWithAMembersCertificate() throws Exception
+    {
+        final UkehiNode first = start(3, this::secure);
+        final int id = first.context().memberId();
+        final UkehiClient client = own(UkehiClient.connect(new ClientContext().endpoints(id + "=ipc")
+            .aeronDirectoryName(first.context().aeronDirectoryName())
+            .securityDirectoryName(pki.of("host" + id).toString())));
+        final long sessionId = client.sessionId();
+        final RequestKey key = RequestKey.of("order-1");
+        final long version = new KvClient(client).once(key, with -> with.put("a", "1"));
+
+        cluster.stop(id);
+        assertEquals(version, (long)new KvClient(client).once(key, with -> with.put("a", "1")));
+        assertEquals(sessionId, client.sessionId());
+    }
+
+    @Test
+    void shouldLetAGroupOfUsersIntoAMemberWithSecurity() throws Exception
+    {
+        assumeTrue(directory.getFileSystem().supportedFileAttributeViews().contains("posix"), "there are Unix groups");
+        final String group = Files.readAttributes(directory, PosixFileAttributes.class).group().getName();
+        final String driver = start(1, context -> secure(context).ipcGroup(group)).context().aeronDirectoryName();
+        new KvClient(own(UkehiClient.connect(new ClientContext().endpoints("1=ipc").aeronDirectoryName(driver))))
+            .put("a", "1");
+        assertEquals("rwxr-x---", PosixFilePermissions.toString(Files.getPosixFilePermissions(Path.of(driver))));
+    }
+
+    /** Its keys would belong to one name at the local member, and to another at the rest. */
+    @Test
+    void shouldRefuseALocalClientWithACertificateOfItsOwn()
+    {
+        final ClientContext context =
+            new ClientContext().endpoints("1=ipc").securityDirectoryName(pki.of("shop").toString());
+        final String message = assertThrows(ClientConfigurationException.class, context::conclude).getMessage();
+        assertTrue(message.contains("must have a member's certificate"), message);
     }
 
     @Test

@@ -183,7 +183,7 @@ final class ClientHost
         }
 
         @Override
-        public int responseStreamId()
+        public int responseStreamId(final ClientEndpoint member)
         {
             return 4000;
         }

@@ -66,7 +66,7 @@ final class EchoCluster implements EchoClient
             }
             for (int id = 1; id <= system.memberCount(settings); id++)
             {
-                if (isProcessEach)
+                if (isProcessEach || system.needsProcesses())
                 {
                     cluster.processes.add(cluster.start(id));
                 }

@@ -25,6 +25,12 @@ interface EchoSystem
         return true;
     }
 
+    /** Whether each member gets a process of its own, also without {@code --processes}. */
+    default boolean needsProcesses()
+    {
+        return false;
+    }
+
     /** Whether members cannot be in processes of their own, since the client is handed one of them. */
     default boolean isInProcessOnly()
     {

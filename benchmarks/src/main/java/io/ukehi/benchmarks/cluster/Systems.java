@@ -21,6 +21,7 @@ final class Systems implements Iterable<String>
         BY_NAME.put("aeron-echo", name -> new RawAeronSystem());
         BY_NAME.put("ukehi", name -> new UkehiSystem(name, Threading.NODE_THREAD));
         BY_NAME.put(UkehiSystem.SECURE, name -> new UkehiSystem(name, Threading.NODE_THREAD));
+        BY_NAME.put(UkehiSystem.IPC, name -> new UkehiSystem(name, Threading.NODE_THREAD));
         BY_NAME.put("ukehi-driver-thread", name -> new UkehiSystem(name, Threading.DRIVER_THREAD));
         BY_NAME.put("ukehi-two-threads", name -> new UkehiSystem(name, Threading.MEMBERS_THREAD));
         BY_NAME.put("ukehi-one-thread", name -> new UkehiSystem(name, Threading.ONE_THREAD));

@@ -39,6 +39,9 @@ record UkehiSystem(String title, Threading threading, Level reads, Feed feed) im
     /** The title of the system whose members and client have certificates. */
     static final String SECURE = "ukehi-secure";
 
+    /** The title of the system whose client reaches the leader by IPC, from a process of its own. */
+    static final String IPC = "ukehi-ipc";
+
     private static final int PEER_PORT = 0;
     private static final int CLIENT_PORT = 1;
 
@@ -77,7 +80,7 @@ record UkehiSystem(String title, Threading threading, Level reads, Feed feed) im
     @Override
     public boolean hasStages()
     {
-        return null == reads;
+        return null == reads && !needsProcesses();
     }
 
     @Override
@@ -86,11 +89,18 @@ record UkehiSystem(String title, Threading threading, Level reads, Feed feed) im
         return true;
     }
 
-    /** A read needs no disk, and with a lease no other member. */
+    @Override
+    public boolean needsProcesses()
+    {
+        return IPC.equals(title);
+    }
+
+    /** A read needs no disk, and with a lease no other member. Shared memory needs no round trip of datagrams. */
     @Override
     public double floorUs(final ClusterSettings settings, final Floor floor)
     {
-        return null == reads ? EchoSystem.super.floorUs(settings, floor) :
+        return null == reads ?
+            EchoSystem.super.floorUs(settings, floor) - (IPC.equals(title) ? floor.roundTripUs() : 0) :
             floor.roundTripUs() * (Level.LEASE == reads || 1 == settings.nodes() ? 1 : 2);
     }
 
@@ -123,6 +133,7 @@ record UkehiSystem(String title, Threading threading, Level reads, Feed feed) im
         return commonContext(settings, title, memberId)
             .driverMode(driverMode(settings))
             .aeronDirectoryName(settings.driverDirectory(memberId))
+            .leaderPriority(IPC.equals(title) && 1 == memberId ? 1 : 0)
             .readLease(Level.LEASE == reads)
             .useAgentInvoker(threading.isInvoked())
             .securityDirectoryName(certificate(settings, "member" + memberId, Role.MEMBER))
@@ -227,6 +238,11 @@ record UkehiSystem(String title, Threading threading, Level reads, Feed feed) im
     {
         final ClientContext context =
             clientContext(settings).securityDirectoryName(certificate(settings, "client", Role.WRITE));
+        if (IPC.equals(title))
+        {
+            context.endpoints(context.endpoints().replaceFirst("^1=[^,]*", "1=ipc"))
+                .aeronDirectoryName(settings.driverDirectory(1));
+        }
         return null == connection ?
             LoadClient.configure(context).useDriverInvoker(Threading.DRIVER_THREAD != threading) :
             context.aeron(connection.aeron());

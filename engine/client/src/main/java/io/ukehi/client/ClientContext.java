@@ -1,7 +1,6 @@
 package io.ukehi.client;
 
 import io.aeron.Aeron;
-import io.aeron.CommonContext;
 import io.ukehi.internal.aeron.AeronVersions;
 import io.ukehi.internal.aeron.GroupStreams;
 import io.ukehi.internal.client.AeronClientPort;
@@ -10,6 +9,7 @@ import io.ukehi.internal.client.ClientEndpoint;
 import io.ukehi.internal.client.ClientPort;
 import io.ukehi.internal.client.ClusterIdentities;
 import io.ukehi.internal.client.ContextAccess;
+import io.ukehi.internal.client.DriverSearch;
 import io.ukehi.internal.client.LinkSettings;
 import io.ukehi.internal.client.RequestPublisher;
 import io.ukehi.internal.client.ResponseAddress;
@@ -70,7 +70,7 @@ public final class ClientContext
 
     /**
      * Sets the client ports of the members: {@code 1=host:port,2=host:port}. Instead of an address, write {@code ipc}
-     * for a member on the same media driver, or {@code aeron:...} for a channel with its own settings. The members' own
+     * for a member on this machine, or {@code aeron:...} for a channel with its own settings. The members' own
      * list, with {@code 1=host:peerPort:clientPort}, works too.
      */
     public ClientContext endpoints(final String value)
@@ -154,8 +154,8 @@ public final class ClientContext
     static final Setting<String> AERON_DIR = ALL.directory(AERON_DIR_PROP_NAME, null);
 
     /**
-     * Sets the directory of the media driver. If it is not set, the client uses Aeron's default directory, or that of
-     * the member on this machine that it reaches by {@code ipc}.
+     * Sets the directory of the media driver. With an {@code ipc} endpoint it is the directory of that member's driver,
+     * which the client finds by itself if the member runs as the same user and has no {@code ukehi.aeron.dir}.
      */
     public ClientContext aeronDirectoryName(final String value)
     {
@@ -169,7 +169,8 @@ public final class ClientContext
 
     public String aeronDirectoryName()
     {
-        return settings.get(AERON_DIR);
+        return Strings.isEmpty(settings.get(AERON_DIR)) && null != foundDirectoryName ?
+            foundDirectoryName : settings.get(AERON_DIR);
     }
 
     public static final String EMBEDDED_DRIVER_PROP_NAME = "ukehi.client.embedded.driver";
@@ -180,7 +181,9 @@ public final class ClientContext
 
     /**
      * Sets whether the client starts its own media driver. If this is not set, it does so unless it is given an Aeron
-     * client or a directory, uses IPC, or finds a running driver in Aeron's default directory.
+     * client or a directory, or finds a running driver in Aeron's default directory. A client with an {@code ipc}
+     * endpoint uses that member's driver for IPC, and starts its own for the other members. With false it reaches all
+     * members through the one driver, and none while that is down.
      */
     public ClientContext embeddedDriver(final boolean value)
     {
@@ -189,7 +192,7 @@ public final class ClientContext
 
     /**
      * Returns whether the client starts its own media driver. If that was not set, the result is false until
-     * {@link #conclude()} has decided.
+     * {@link #conclude()} has decided, and stays false for a client with an {@code ipc} endpoint.
      */
     public boolean embeddedDriver()
     {
@@ -450,7 +453,7 @@ public final class ClientContext
     }
 
     final Settings settings;
-    private ClientPort.Factory ports = AeronClientPort::new;
+    private ClientPort.Factory ports = AeronClientPort::open;
     private Aeron aeron;
     private ErrorHandler errorHandler;
     private NanoClock nanoClock = SystemNanoClock.INSTANCE;
@@ -458,6 +461,10 @@ public final class ClientContext
     private IdleStrategy idleStrategy = defaultIdleStrategy;
     private List<ClientEndpoint> members;
     private boolean needsOwnDriver;
+    /** Null unless the client reaches members by IPC, and the others through a driver of its own. */
+    private DriverSearch ipcSearch;
+    /** The directory of the driver that {@link #conclude()} has found for such a client. */
+    private String foundDirectoryName;
     private boolean tellsEndpointCount = true;
     private String sender;
     /** Whether this is a member's own client. Only the first endpoint, that of this member, is certain then. */
@@ -577,12 +584,31 @@ public final class ClientContext
             "a power of two, 64k to 1g, or 0 for what the longest command needs", problems);
     }
 
+    /**
+     * Chooses the media driver.
+     * <pre>
+     *   an IPC endpoint   embedded.driver   aeron.dir     the client uses
+     *   no                true              any           its own driver
+     *   no                unset             unset         a driver in Aeron's default directory, or else its own
+     *   no                unset or false    set           that driver
+     *   yes               unset             any           each local member's driver, and its own for the network
+     *   yes               true              unset         the same
+     *   yes               true              set           its own driver there, which members use as an external one
+     *   yes               false             any           only the local member's driver
+     * </pre>
+     */
     private void concludeDriver(final List<String> problems)
     {
-        final boolean hasDirectory = !Strings.isEmpty(aeronDirectoryName());
-        needsOwnDriver = !settings.isSet(EMBEDDED_DRIVER) && null == aeron && !hasDirectory && !usesIpc() &&
+        final boolean hasDirectory = !Strings.isEmpty(settings.get(AERON_DIR));
+        final boolean hasIpc = members.stream().anyMatch(ClientEndpoint::isIpc);
+        needsOwnDriver = !settings.isSet(EMBEDDED_DRIVER) && null == aeron && !hasDirectory && !hasIpc &&
+            !ResponseAddress.isIpc(responseChannel()) &&
             (useDriverInvoker() || isSecured() || !AeronClientPort.hasStandardDriver());
-        settings.check(embeddedDriver() || !useDriverInvoker(), DRIVER_INVOKER,
+        final DriverSearch drivers =
+            new DriverSearch(hasDirectory ? settings.get(AERON_DIR) : null, clusterId(), groupId());
+        ipcSearch = hasIpc && null == aeron &&
+            (!settings.isSet(EMBEDDED_DRIVER) || embeddedDriver() && !hasDirectory) ? drivers : null;
+        settings.check(embeddedDriver() || null != ipcSearch || !useDriverInvoker(), DRIVER_INVOKER,
             "false without " + EMBEDDED_DRIVER_PROP_NAME, problems);
         if (null != aeron)
         {
@@ -592,18 +618,24 @@ public final class ClientContext
                 problems.add("aeron: must be an open Aeron client");
             }
         }
-        else if (embeddedDriver() && !hasDirectory)
+        foundDirectoryName = null;
+        if (!hasDirectory && null != ipcSearch)
         {
-            settings.check(members.stream().noneMatch(ClientEndpoint::isIpc), EMBEDDED_DRIVER,
-                "false where a member is reached by IPC, or have a directory that the member knows", problems);
+            final List<String> found = members.stream().filter(ClientEndpoint::isIpc)
+                .map(member -> onlyDriverOf(drivers.find(member.memberId()), problems)).toList();
+            foundDirectoryName = embeddedDriver() ? null : found.getFirst();
         }
-        if (!hasDirectory)
+        else if (!hasDirectory)
         {
-            final List<String> found = embeddedDriver() ? List.of() : AeronLink.findDrivers(members);
-            settings.check(null != aeron || found.size() < 2, AERON_DIR,
-                "set where several members run on this machine, to one of " + found, problems);
-            aeronDirectoryName(found.isEmpty() ? null : found.getFirst());
+            aeronDirectoryName(embeddedDriver() ? null : onlyDriverOf(drivers.findAll(members), problems));
         }
+    }
+
+    private String onlyDriverOf(final List<String> found, final List<String> problems)
+    {
+        settings.check(null != aeron || 1 == found.size(), AERON_DIR,
+            "set where several members run on this machine, to one of " + found, problems);
+        return found.getFirst();
     }
 
     private boolean isSecured()
@@ -613,24 +645,29 @@ public final class ClientContext
 
     private void concludeSecurity(final List<String> problems)
     {
-        if (isSecured())
+        if (!isSecured())
         {
-            settings.check(embeddedDriver() && null == aeron, SECURITY_DIR, "unset where the client does not start " +
-                "its own media driver (" + EMBEDDED_DRIVER_PROP_NAME + "), since no other one would encrypt", problems);
-            AeronLink.checkSecurity(SECURITY_DIR_PROP_NAME, securityDirectoryName(), problems);
+            return;
         }
-    }
-
-    private boolean usesIpc()
-    {
-        return members.stream().anyMatch(ClientEndpoint::isIpc) ||
-            Objects.toString(responseChannel(), "").startsWith(CommonContext.IPC_CHANNEL);
+        settings.check((embeddedDriver() || null != ipcSearch) && null == aeron, SECURITY_DIR,
+            "unset where the client does not start its own media driver (" + EMBEDDED_DRIVER_PROP_NAME +
+            "), since no other one would encrypt", problems);
+        final int count = problems.size();
+        AeronLink.checkSecurity(SECURITY_DIR_PROP_NAME, securityDirectoryName(), false, problems);
+        if (null != ipcSearch && count == problems.size())
+        {
+            // Sessions and request keys belong to a name, which must be the same at each member.
+            AeronLink.checkSecurity(SECURITY_DIR_PROP_NAME + " must have a member's certificate where a member is " +
+                "reached by IPC, because an IPC client has the name local at every member",
+                securityDirectoryName(), true, problems);
+        }
     }
 
     LinkSettings linkSettings()
     {
         return new LinkSettings(
-            ports, aeron, embeddedDriver(), useDriverInvoker(), aeronDirectoryName(), errorHandler, idleStrategy,
+            ports, aeron, embeddedDriver() || null != ipcSearch, useDriverInvoker(),
+            null == ipcSearch ? aeronDirectoryName() : null, ipcSearch, errorHandler, idleStrategy,
             hasIdleStrategy(), members, streamGroup(), responseChannel(), responseStreamId(),
             termLength(), fragmentLimit(), isSecured() ? securityDirectoryName() : null);
     }

@@ -20,6 +20,9 @@ public final class FakeCluster implements AutoCloseable, IdleStrategy
 {
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
 
+    private static final long CLUSTER_ID = 7;
+    private static final int GROUP_ID = 3;
+
     public final FakeNode[] nodes = new FakeNode[3];
     final MediaDriver driver;
     final Aeron aeron;
@@ -42,6 +45,7 @@ public final class FakeCluster implements AutoCloseable, IdleStrategy
         {
             endpoints[i] = "localhost:" + FreePorts.pick();
             nodes[i] = new FakeNode(aeron, i + 1, "aeron:udp?endpoint=" + endpoints[i]);
+            nodes[i].showOnDriver(CLUSTER_ID, GROUP_ID);
         }
     }
 
@@ -86,8 +90,8 @@ public final class FakeCluster implements AutoCloseable, IdleStrategy
         return new ClientContext()
             .aeronDirectoryName(driver.aeronDirectoryName())
             .endpoints("1=" + endpoints[0] + ",2=" + endpoints[1] + ",3=" + endpoints[2])
-            .clusterId(7)
-            .groupId(3)
+            .clusterId(CLUSTER_ID)
+            .groupId(GROUP_ID)
             .termLength(1024 * 1024)
             .idleStrategy(this);
     }

@@ -42,6 +42,8 @@ import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.codecs.client.StreamDataEncoder;
 import io.ukehi.codecs.client.SubscribeDecoder;
 import io.ukehi.internal.aeron.MessageSeal;
+import io.ukehi.internal.shm.DriverCounters;
+import java.nio.ByteOrder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,6 +51,7 @@ import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The client's side of a node, told by a test what to answer. Serves one client at a time and does something only when
@@ -163,6 +166,16 @@ public final class FakeNode implements AutoCloseable
         answeredId = nodeId;
         udp = aeron.addSubscription(ingressChannel, 100);
         ipc = aeron.addSubscription("aeron:ipc", 100 + nodeId);
+    }
+
+    /** Adds the counter by which a client recognizes a member on its media driver. */
+    void showOnDriver(final long ofCluster, final int ofGroup)
+    {
+        final UnsafeBuffer key = new UnsafeBuffer(new byte[Long.BYTES + 2 * Integer.BYTES]);
+        key.putLong(0, ofCluster, ByteOrder.LITTLE_ENDIAN);
+        key.putInt(Long.BYTES, ofGroup, ByteOrder.LITTLE_ENDIAN);
+        key.putInt(Long.BYTES + Integer.BYTES, nodeId, ByteOrder.LITTLE_ENDIAN);
+        aeron.addCounter(DriverCounters.MEMBER_TYPE_ID, key, 0, key.capacity(), key, 0, 0);
     }
 
     /** Leads from now on. */

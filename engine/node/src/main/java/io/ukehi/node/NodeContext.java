@@ -1149,6 +1149,23 @@ public final class NodeContext
         return settings.get(IPC_INGRESS);
     }
 
+    public static final String IPC_GROUP_PROP_NAME = "ukehi.ipc.group";
+    static final Setting<String> IPC_GROUP = ALL.text(IPC_GROUP_PROP_NAME, null);
+
+    /**
+     * Names a Unix group whose users may use the member's media driver, and so reach the member by IPC. They can do all
+     * that the member can do in its cluster. If it is not set, only the member's own user may.
+     */
+    public NodeContext ipcGroup(final String value)
+    {
+        return set(IPC_GROUP, value);
+    }
+
+    public String ipcGroup()
+    {
+        return settings.get(IPC_GROUP);
+    }
+
     public static final String DRIVER_MODE_PROP_NAME = "ukehi.driver.mode";
     static final Setting<DriverMode> DRIVER_MODE = ALL.choice(DRIVER_MODE_PROP_NAME, DriverMode.INVOKER);
 

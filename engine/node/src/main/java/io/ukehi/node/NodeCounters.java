@@ -6,6 +6,7 @@ import io.aeron.Aeron;
 import io.aeron.Counter;
 import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.internal.http.Metrics;
+import io.ukehi.internal.shm.DriverCounters;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -190,7 +191,7 @@ public final class NodeCounters implements AutoCloseable
     }
 
     /** Type id of the first Aeron counter. */
-    public static final int TYPE_ID_BASE = 7100;
+    public static final int TYPE_ID_BASE = DriverCounters.MEMBER_TYPE_ID;
 
     private static final Kind[] KINDS = Kind.values();
     private static final int KEY_LENGTH = 16;

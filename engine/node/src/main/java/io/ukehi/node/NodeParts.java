@@ -11,6 +11,7 @@ import io.ukehi.internal.aeron.SharedDriver;
 import io.ukehi.internal.events.ErrorLog;
 import io.ukehi.internal.http.HttpEndpoint;
 import io.ukehi.internal.thread.NodeThread;
+import io.ukehi.internal.thread.PollFirst;
 import io.ukehi.internal.thread.Sleeper;
 import io.ukehi.internal.transport.DropCounters;
 import java.nio.file.Path;

@@ -17,6 +17,7 @@ import io.ukehi.internal.statemachine.SkippedCall;
 import io.ukehi.internal.transport.AeronPeersContext;
 import io.ukehi.internal.transport.ClientFrontendConfig;
 import io.ukehi.internal.transport.PeerEndpoint;
+import org.agrona.Strings;
 import org.agrona.concurrent.NanoClock;
 
 /** Derives the settings of a node's parts from its {@link NodeContext}. */
@@ -107,7 +108,8 @@ final class PartSettings
             context.memberId(), context.addresses.size() - 1, context.joining(), context.sessionLimit(),
             DriverMode.EXTERNAL == context.driverMode(), DriverMode.INVOKER == context.driverMode(),
             context.aeronDirectoryName(), context.isAeronDirectoryOwn, context.idleStrategyName()::newStrategy,
-            NodeAddress.isWildcard(context.listen().host()) ? context.own().host() : null);
+            NodeAddress.isWildcard(context.listen().host()) ? context.own().host() : null,
+            Strings.isEmpty(context.ipcGroup()) ? null : context.ipcGroup());
     }
 
     AeronPeersContext peersContext()

@@ -1,7 +1,32 @@
 package io.ukehi.node;
 
+import static io.ukehi.node.NodeContext.AERON_DIR;
+import static io.ukehi.node.NodeContext.DATA_DIR;
+import static io.ukehi.node.NodeContext.DEMOTION_TIMEOUT;
+import static io.ukehi.node.NodeContext.DRIVER_MODE;
+import static io.ukehi.node.NodeContext.ELECTION_TIMEOUT_MAX;
+import static io.ukehi.node.NodeContext.ELECTION_TIMEOUT_MIN;
+import static io.ukehi.node.NodeContext.HEARTBEAT_INTERVAL;
+import static io.ukehi.node.NodeContext.HTTP_ENDPOINT;
+import static io.ukehi.node.NodeContext.HTTP_TOKEN;
+import static io.ukehi.node.NodeContext.IPC_GROUP;
+import static io.ukehi.node.NodeContext.LISTEN_HOST;
+import static io.ukehi.node.NodeContext.MAX_APPEND_LENGTH;
+import static io.ukehi.node.NodeContext.MAX_INFLIGHT_LENGTH;
+import static io.ukehi.node.NodeContext.MAX_LENGTH;
+import static io.ukehi.node.NodeContext.MAX_MEMBERS;
+import static io.ukehi.node.NodeContext.MEMBERS;
+import static io.ukehi.node.NodeContext.MEMBER_ID;
+import static io.ukehi.node.NodeContext.READ_LEASE_MARGIN;
+import static io.ukehi.node.NodeContext.SECURITY_DIR;
+import static io.ukehi.node.NodeContext.SEGMENT_LENGTH;
+import static io.ukehi.node.NodeContext.SEGMENT_LENGTH_DEFAULT;
+import static io.ukehi.node.NodeContext.SNAPSHOT_LAG_ENTRIES;
+import static io.ukehi.node.NodeContext.SNAPSHOT_TAIL_ENTRIES;
+
 import io.aeron.CommonContext;
 import io.ukehi.internal.aeron.DriverSecurity;
+import io.ukehi.internal.aeron.GroupAccess;
 import io.ukehi.internal.checks.EntryRange;
 import io.ukehi.internal.http.HttpAddress;
 import io.ukehi.internal.http.HttpToken;
@@ -17,31 +42,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.agrona.BitUtil;
 import org.agrona.Strings;
-
-import static io.ukehi.node.NodeContext.AERON_DIR;
-import static io.ukehi.node.NodeContext.DATA_DIR;
-import static io.ukehi.node.NodeContext.DEMOTION_TIMEOUT;
-import static io.ukehi.node.NodeContext.DRIVER_MODE;
-import static io.ukehi.node.NodeContext.ELECTION_TIMEOUT_MAX;
-import static io.ukehi.node.NodeContext.ELECTION_TIMEOUT_MIN;
-import static io.ukehi.node.NodeContext.HEARTBEAT_INTERVAL;
-import static io.ukehi.node.NodeContext.HTTP_ENDPOINT;
-import static io.ukehi.node.NodeContext.HTTP_TOKEN;
-import static io.ukehi.node.NodeContext.LISTEN_HOST;
-import static io.ukehi.node.NodeContext.MAX_APPEND_LENGTH;
-import static io.ukehi.node.NodeContext.MAX_INFLIGHT_LENGTH;
-import static io.ukehi.node.NodeContext.MAX_LENGTH;
-import static io.ukehi.node.NodeContext.MAX_MEMBERS;
-import static io.ukehi.node.NodeContext.MEMBERS;
-import static io.ukehi.node.NodeContext.MEMBER_ID;
-import static io.ukehi.node.NodeContext.READ_LEASE_MARGIN;
-import static io.ukehi.node.NodeContext.SECURITY_DIR;
-import static io.ukehi.node.NodeContext.SEGMENT_LENGTH;
-import static io.ukehi.node.NodeContext.SEGMENT_LENGTH_DEFAULT;
-import static io.ukehi.node.NodeContext.SNAPSHOT_LAG_ENTRIES;
-import static io.ukehi.node.NodeContext.SNAPSHOT_TAIL_ENTRIES;
 
 /** Checks the settings of a {@link NodeContext} against each other, and sets the defaults that depend on others. */
 final class SettingsCheck
@@ -166,6 +169,13 @@ final class SettingsCheck
             check(!isExternal, SECURITY_DIR,
                 "unset where " + DRIVER_MODE.property() + " is EXTERNAL, since that driver would not encrypt");
             DriverSecurity.check(SECURITY_DIR.property(), context.securityDirectoryName(), true, problems);
+        }
+        if (!Strings.isEmpty(context.ipcGroup()))
+        {
+            check(!isExternal, IPC_GROUP, "unset where " + DRIVER_MODE.property() + " is EXTERNAL, since that " +
+                "driver creates its own files: start it with the group and with umask 007");
+            Optional.ofNullable(GroupAccess.problem(context.ipcGroup()))
+                .ifPresent(problem -> problems.add(IPC_GROUP.property() + ": " + problem));
         }
         if (isExternal)
         {

@@ -3,6 +3,7 @@ package io.ukehi.node;
 import static io.ukehi.node.NodeContext.DRIVER_MODE_PROP_NAME;
 import static io.ukehi.node.NodeContext.IDLE_STRATEGY_PROP_NAME;
 
+import io.ukehi.internal.thread.PollFirst;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

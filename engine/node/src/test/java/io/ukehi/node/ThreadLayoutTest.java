@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.internal.os.FreePorts;
+import io.ukehi.internal.thread.PollFirst;
 import io.ukehi.node.NodeContext.Idle;
 import java.io.IOException;
 import java.nio.file.Files;

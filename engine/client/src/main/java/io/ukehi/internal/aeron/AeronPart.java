@@ -22,6 +22,8 @@ enum AeronPart
     IMAGE_LOG("driver.PublicationImage#rawLog", Use.END_STREAM),
     IMAGE_SOURCE("driver.PublicationImage#sourceIdentity", Use.END_STREAM),
 
+    LOG_FACTORY("driver.MediaDriver$Context#logFactory/1", Use.SHARE_FILES),
+
     EXECUTOR_THREADS("driver.MediaDriver$Context#asyncExecutorThreadFactory/1", Use.EXECUTOR),
     EXECUTOR_IDLE("driver.MediaDriver$Context#asyncExecutorIdleStrategy/1", Use.EXECUTOR),
 
@@ -43,6 +45,7 @@ enum AeronPart
     {
         SEND_ALONE("to send long messages without running the whole driver"),
         END_STREAM("to end a stream with invalid frames"),
+        SHARE_FILES("to give a group of users the files of new streams"),
         EXECUTOR("to let the driver's executor sleep, and to notice its end"),
         RESOURCES("to look up names outside of the duty cycle"),
         QUEUES("to count streams that are being opened, and to close many at once"),

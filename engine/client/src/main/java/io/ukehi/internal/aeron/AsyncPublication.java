@@ -25,6 +25,22 @@ import org.agrona.concurrent.status.CountersReader;
  */
 public final class AsyncPublication implements Outlet
 {
+    /** Learns of each attempt to send, so that it can wake the thread that has to go on with it. */
+    public interface Observer extends AutoCloseable
+    {
+        /** For a publication whose owner wakes the media driver itself. */
+        Observer NONE = result -> {};
+
+        /** @param result {@link #SENT} or {@link #LATER}. */
+        void onOffer(int result);
+
+        /** The publication has ended. */
+        @Override
+        default void close()
+        {
+        }
+    }
+
     /** The reserved value of a frame for which nobody waits, so that it needs no {@link TailProbe}. */
     static final long ROUTINE = -1;
 
@@ -40,6 +56,7 @@ public final class AsyncPublication implements Outlet
     private final CountersReader counters;
     private final String channel;
     private final int streamId;
+    private final Observer observer;
     private final BufferClaim claim = new BufferClaim();
     private long registrationId;
     private boolean isMtuLowered;
@@ -50,7 +67,14 @@ public final class AsyncPublication implements Outlet
     /** @throws io.aeron.exceptions.AeronException if the Aeron client has ended, or is about to. */
     public AsyncPublication(final Aeron aeron, final String channel, final int streamId)
     {
+        this(aeron, channel, streamId, Observer.NONE);
+    }
+
+    /** As above, with an observer, which this publication closes. */
+    public AsyncPublication(final Aeron aeron, final String channel, final int streamId, final Observer observer)
+    {
         this.aeron = aeron;
+        this.observer = observer;
         counters = aeron.countersReader();
         this.channel = channel;
         this.streamId = streamId;
@@ -291,7 +315,13 @@ public final class AsyncPublication implements Outlet
     private int resultOf(final long result)
     {
         isLost = Publication.CLOSED == result || Publication.MAX_POSITION_EXCEEDED == result;
-        return result > 0 ? SENT : isLost ? LOST : LATER;
+        if (isLost)
+        {
+            return LOST;
+        }
+        final int outcome = result > 0 ? SENT : LATER;
+        observer.onOffer(outcome);
+        return outcome;
     }
 
     /** Whether the sender of a frame has said that nobody waits for it. */
@@ -314,6 +344,7 @@ public final class AsyncPublication implements Outlet
     {
         if (isReady() || null != publication)
         {
+            observer.close();
             publication.revoke();
             isLost = true;
         }
@@ -327,6 +358,7 @@ public final class AsyncPublication implements Outlet
     @Override
     public void close()
     {
+        observer.close();
         if (isReady() || null != publication)
         {
             publication.close();

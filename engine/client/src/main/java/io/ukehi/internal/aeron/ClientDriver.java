@@ -28,6 +28,8 @@ public final class ClientDriver implements AutoCloseable
     private static final long CLIENT_SLEEP = 5;
     private static final long DRIVER_SLEEP = 20;
 
+    /** The client's thread sleeps on it. It outlives each launched driver. */
+    public final Sleeper clientSleeper = new Sleeper();
     /** Whether the application has replaced Aeron's sockets by properties. No thread can wait for those. */
     private final boolean hasOtherSockets =
         null != System.getProperty(Configuration.SEND_CHANNEL_ENDPOINT_SUPPLIER_PROP_NAME) ||
@@ -35,7 +37,6 @@ public final class ClientDriver implements AutoCloseable
     private final String directoryName;
     private final boolean isPolled;
     private final long tickNs;
-    private final Sleeper clientSleeper = new Sleeper();
     private final Sleeper driverSleeper;
     private DriverThreads threads;
     /** Null before the launch and after {@link #stop()}. */
@@ -81,7 +82,7 @@ public final class ClientDriver implements AutoCloseable
             .aeronDirectoryName(null == directory ? directoryName : directory.name())
             .counterValuesBufferLength(Configuration.COUNTERS_VALUES_BUFFER_LENGTH_MIN);
         threads = new DriverThreads(false);
-        driver = new EmbeddedDriver(context, directory, !hasOtherSockets,
+        driver = new EmbeddedDriver(context, directory, null, !hasOtherSockets,
             new DriverSockets(hasOtherSockets ? null : driverSleeper).securedBy(security), threads);
         final Aeron.Context client = EmbeddedDriver.clientContext(driver.directoryName(), threads);
         if (isPolled)

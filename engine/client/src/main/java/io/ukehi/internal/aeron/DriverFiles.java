@@ -24,19 +24,25 @@ public final class DriverFiles implements AutoCloseable
     static final long NONE = 0;
 
     private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long REPLACED_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final String directoryName;
+    private final File directory;
     private final MappedByteBuffer file;
     private final UnsafeBuffer metaData;
     private final ManyToOneRingBuffer commands;
     private final UnsafeBuffer news;
     private final File[] needed;
     private long lookedNs;
+    private long comparedNs;
+    /** When the directory was changed last before it was found to hold these files. */
+    private long comparedTimeMs;
 
     private DriverFiles(final String directoryName, final MappedByteBuffer file)
     {
         this.directoryName = directoryName;
         this.file = file;
+        directory = new File(directoryName);
         metaData = CncFileDescriptor.createMetaDataBuffer(file);
         commands = new ManyToOneRingBuffer(CncFileDescriptor.createToDriverBuffer(file, metaData));
         news = CncFileDescriptor.createToClientsBuffer(file, metaData);
@@ -82,14 +88,16 @@ public final class DriverFiles implements AutoCloseable
     }
 
     /** Changes once a second while the driver runs, and is negative after it has shut down cleanly. */
-    long heartbeatMs()
+    public long heartbeatMs()
     {
         return commands.consumerHeartbeatTime();
     }
 
-    long pid()
+    /** The driver's process; null if it has ended, or if this process cannot see it, as in another container. */
+    public ProcessHandle process()
     {
-        return CncFileDescriptor.pid(metaData);
+        return ProcessHandle.of(CncFileDescriptor.pid(metaData)).filter(process -> process.info().startInstant()
+            .filter(start -> start.toEpochMilli() <= startMs()).isPresent()).orElse(null);
     }
 
     /** Up to where the driver has read its clients' commands. */
@@ -111,6 +119,30 @@ public final class DriverFiles implements AutoCloseable
         return new CountersReader(
             CncFileDescriptor.createCountersMetaDataBuffer(file, metaData),
             CncFileDescriptor.createCountersValuesBuffer(file, metaData));
+    }
+
+    /** Whether another driver has started in the directory. It allocates only if the directory has changed. */
+    public boolean isReplaced()
+    {
+        final long timeMs = directory.lastModified();
+        if (timeMs == comparedTimeMs)
+        {
+            return false;
+        }
+        final long presentStartMs = read(directoryName, DriverFiles::startMs);
+        comparedTimeMs = startMs() == presentStartMs ? timeMs : comparedTimeMs;
+        return NONE != presentStartMs && startMs() != presentStartMs;
+    }
+
+    /** As {@link #isReplaced()}, for a duty cycle: it looks ten times a second. */
+    boolean isReplaced(final long nowNs)
+    {
+        if (Math.abs(nowNs - comparedNs) < REPLACED_INTERVAL_NS)
+        {
+            return false;
+        }
+        comparedNs = nowNs;
+        return isReplaced();
     }
 
     /**

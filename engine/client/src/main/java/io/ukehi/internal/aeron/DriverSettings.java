@@ -16,6 +16,7 @@ import org.agrona.concurrent.IdleStrategy;
  * @param isDirectoryOwn whether no other driver can use that directory.
  * @param idleStrategy   makes one for each thread of the driver.
  * @param knownHost      the member's host among the members, if it listens at all addresses; otherwise null.
+ * @param ipcGroup       the Unix group whose users may use the driver; null for none.
  */
 public record DriverSettings(
     int memberId,
@@ -27,6 +28,7 @@ public record DriverSettings(
     String directoryName,
     boolean isDirectoryOwn,
     Supplier<IdleStrategy> idleStrategy,
-    String knownHost)
+    String knownHost,
+    String ipcGroup)
 {
 }

@@ -53,10 +53,12 @@ final class EmbeddedDriver implements AutoCloseable
     /**
      * @param context   with the name of the directory.
      * @param directory is closed with the driver, or if the launch fails; null if the application has named it.
+     * @param ipcGroup  the Unix group whose users may use the driver; null for none.
      */
     EmbeddedDriver(
         final MediaDriver.Context context,
         final DriverDirectory directory,
+        final String ipcGroup,
         final boolean isInvoked,
         final DriverSockets sockets,
         final DriverThreads threads)
@@ -74,13 +76,18 @@ final class EmbeddedDriver implements AutoCloseable
                 .dirDeleteOnStart(true)
                 .dirDeleteOnShutdown(true);
             final QueuedDriver queued = arrangeThreads(context, isInvoked, sockets, threads);
+            final GroupAccess access = null == ipcGroup ? null : new GroupAccess(context, ipcGroup);
             launched = MediaDriver.launch(context);
             if (isInvoked)
             {
                 sender = null == queued ?
                     AeronInternals.senderOf(context) : queued.adapt(launched.sharedAgentInvoker().agent(), true);
             }
-            if (null != sockets.security)
+            if (null != access)
+            {
+                access.open();
+            }
+            else if (null != sockets.security)
             {
                 DriverDirectory.hide(launched.aeronDirectoryName());
             }
@@ -169,7 +176,7 @@ final class EmbeddedDriver implements AutoCloseable
                 .spiesSimulateConnection(false)
                 .warnIfDirectoryExists(false)
                 .errorHandler(errors);
-            return new EmbeddedDriver(context, directory, settings.isInvoked(), sockets, threads);
+            return new EmbeddedDriver(context, directory, settings.ipcGroup(), settings.isInvoked(), sockets, threads);
         }
         catch (final Exception ex)
         {

@@ -16,6 +16,8 @@ public final class NamedDirectory
     /** Together longer than the second between two heartbeats of a driver. */
     private static final int PAUSES = 30;
     private static final long PAUSE_NS = 50_000_000;
+    /** Longer than a driver takes to start. */
+    private static final long START_MS = 5000;
 
     private NamedDirectory()
     {
@@ -55,7 +57,41 @@ public final class NamedDirectory
     /** Whether a driver has lately shown that it runs in a directory. */
     public static boolean isActive(final String name)
     {
-        return CommonContext.isDriverActive(new File(name), CommonContext.DEFAULT_DRIVER_TIMEOUT_MS, message -> {});
+        return null == absence(name);
+    }
+
+    /** Why this process can use no driver in a directory; null if one has lately shown that it runs there. */
+    public static String absence(final String name)
+    {
+        if (isDenied(name))
+        {
+            return "the file permissions deny this user the media driver in " + name + ". Set ukehi.ipc.group of " +
+                "the member to a group of this user, or start an external driver with such a group and umask 007";
+        }
+        final long heartbeatMs = DriverFiles.read(name, DriverFiles::heartbeatMs);
+        return System.currentTimeMillis() - heartbeatMs <= CommonContext.DEFAULT_DRIVER_TIMEOUT_MS ?
+            null : "no media driver runs in " + name;
+    }
+
+    /** As {@link #isDenied}, but false for a member that is starting, and may still give its files to a group. */
+    public static boolean isDeniedForGood(final String name)
+    {
+        return isDenied(name) && Math.abs(System.currentTimeMillis() - new File(name).lastModified()) > START_MS;
+    }
+
+    /** Whether this user may not write to a driver's files, as each of its clients has to. */
+    public static boolean isDenied(final String name)
+    {
+        final File counters = CommonContext.newCncFile(name);
+        File directory = counters.getAbsoluteFile().getParentFile();
+        // What lies in a closed directory does not seem to exist.
+        while (!directory.exists() && null != directory.getParentFile())
+        {
+            directory = directory.getParentFile();
+        }
+        // The second look excludes a file that was removed in between.
+        return directory.isDirectory() && !directory.canExecute() && directory.exists() ||
+            counters.exists() && !counters.canWrite() && counters.exists();
     }
 
     /**
@@ -71,8 +107,7 @@ public final class NamedDirectory
                 return false;
             }
             final long heartbeatMs = files.heartbeatMs();
-            if (heartbeatMs > 0 && ProcessHandle.of(files.pid()).flatMap(process -> process.info().startInstant())
-                .filter(start -> start.toEpochMilli() <= files.startMs()).isPresent())
+            if (heartbeatMs > 0 && null != files.process())
             {
                 return true;
             }

@@ -5,7 +5,9 @@ import io.aeron.exceptions.ClientTimeoutException;
 import io.aeron.exceptions.ConductorServiceTimeoutException;
 import io.aeron.exceptions.DriverTimeoutException;
 import io.ukehi.internal.events.ErrorLog;
+import io.ukehi.internal.shm.Bell;
 import io.ukehi.internal.shm.Doorbell;
+import io.ukehi.internal.shm.DriverCounters;
 import io.ukehi.internal.thread.Sleeper;
 import java.io.UncheckedIOException;
 import java.util.concurrent.TimeUnit;
@@ -65,12 +67,14 @@ public final class NodeDriver implements AutoCloseable
     private AgentInvoker conductor;
     /** Null unless the node sleeps and runs its own driver. */
     private DriverGuests guests;
-    private NodeBell bell;
+    private Bell bell;
     private boolean isOpen;
     /** Why the Aeron client has closed itself; null while it works. */
     private Throwable fatal;
     private int sharedLosses;
     private long heartbeatMs;
+    /** Whether another external driver had started already when the node noticed the loss of its own. */
+    private boolean isReplaced;
     private int attempts;
     private long nextAttemptNs;
 
@@ -148,14 +152,20 @@ public final class NodeDriver implements AutoCloseable
                 ex.getMessage(), ex);
         }
         conductor = new SteadyInvoker(aeron.conductorAgentInvoker(), this::onClientError, () -> {});
+        // A client looks for these counters as soon as the member listens.
+        if (!settings.isExternal())
+        {
+            aeron.addCounter(DriverCounters.OWN_DRIVER_TYPE_ID, "ukehi driver - 1 with security - member " +
+                settings.memberId()).set(null == (null == shared ? security : shared.security) ? 0 : 1);
+        }
+        if (null == shared && null != sleeper)
+        {
+            openBell();
+        }
         onConnected.accept(aeron);
         if (null != shared)
         {
             shared.join(aeron.clientId(), groupId, sleeper);
-        }
-        else if (null != sleeper)
-        {
-            openBell();
         }
         isOpen = true;
     }
@@ -178,11 +188,11 @@ public final class NodeDriver implements AutoCloseable
             return EmbeddedDriver.clientContext(directoryName, threads).driverAgentInvoker(own.invoker());
         }
         final long deadlineNs = clock.nanoTime() + EXTERNAL_TIMEOUT_NS;
-        while (!NamedDirectory.isActive(directoryName))
+        for (String absence; null != (absence = NamedDirectory.absence(directoryName));)
         {
             if (clock.nanoTime() - deadlineNs > 0)
             {
-                throw new NetworkException("no media driver runs in " + directoryName, null);
+                throw new NetworkException(absence, null);
             }
             LockSupport.parkNanos(EXTERNAL_POLL_NS);
         }
@@ -195,8 +205,8 @@ public final class NodeDriver implements AutoCloseable
         guests = new DriverGuests(files.counters(), files::commandPosition, id -> id == aeron.clientId());
         try
         {
-            bell = new NodeBell(sleeper, guests::onRing, aeron.addCounter(
-                Doorbell.TYPE_ID, "ukehi bell - port, below 0 while asleep - member " + settings.memberId()));
+            bell = new Bell(sleeper, guests::onRing, files.counters(), aeron.addCounter(
+                Doorbell.TYPE_ID, "ukehi bell - port, below 0 while asleep - member " + settings.memberId()).id());
         }
         catch (final UncheckedIOException ex)
         {
@@ -243,6 +253,7 @@ public final class NodeDriver implements AutoCloseable
             errors.onError(new IllegalStateException("the media driver is gone, or has given member " +
                 settings.memberId() + " up. The member opens all links again" +
                 (null == loss ? "" : ": " + loss.getMessage()), loss));
+            isReplaced = settings.isExternal() && null != files && files.isReplaced();
             drop();
             heartbeatMs = DriverFiles.NONE;
             attempts = 0;
@@ -262,6 +273,10 @@ public final class NodeDriver implements AutoCloseable
         {
             return fatal;
         }
+        if (settings.isExternal() && files.isReplaced(nowNs))
+        {
+            return new IllegalStateException("another driver has started in " + directoryName);
+        }
         final Exception loss = files.loss(nowNs);
         return null != loss && settings.isExternal() ?
             new IllegalStateException(loss.getMessage() + ". Start the driver again") : loss;
@@ -271,7 +286,7 @@ public final class NodeDriver implements AutoCloseable
     {
         nextAttemptNs = nowNs + ATTEMPT_INTERVAL_NS;
         NetworkException failure = null;
-        if (null == shared ? !settings.isExternal() || hasHeartbeatChanged() : shared.isLaunched())
+        if (null == shared ? !settings.isExternal() || isExternalBack() : shared.isLaunched())
         {
             try
             {
@@ -290,6 +305,12 @@ public final class NodeDriver implements AutoCloseable
             throw null == failure ? new NetworkException("no media driver runs in " + directoryName, null) : failure;
         }
         return 0;
+    }
+
+    private boolean isExternalBack()
+    {
+        final boolean isFresh = isReplaced && 0 == attempts && NamedDirectory.isActive(directoryName);
+        return hasHeartbeatChanged() || isFresh;
     }
 
     /** Only the change counts, not the value. So wall clocks do not matter, and a killed driver does not seem alive. */

@@ -75,7 +75,7 @@ public final class SharedDriver implements AutoCloseable
         final DriverSettings all = new DriverSettings(
             settings.memberId(), settings.peerCount(), settings.isJoining(), groupCount * settings.sessionLimit(),
             false, true, settings.directoryName(), settings.isDirectoryOwn(), settings.idleStrategy(),
-            settings.knownHost());
+            settings.knownHost(), settings.ipcGroup());
         this.errors = new LinkErrors(errors, clock);
         retryNs = clock.nanoTime();
         launcher = () -> EmbeddedDriver.ofNode(all, all.directoryName(), groupCount * lengthPerPeer,

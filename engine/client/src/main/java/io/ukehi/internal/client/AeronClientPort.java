@@ -3,20 +3,15 @@ package io.ukehi.internal.client;
 import io.aeron.Aeron;
 import io.aeron.ChannelUri;
 import io.aeron.CommonContext;
-import io.aeron.Image;
-import io.aeron.Subscription;
 import io.aeron.exceptions.AeronException;
-import io.aeron.logbuffer.ControlledFragmentHandler;
-import io.aeron.logbuffer.ControlledFragmentHandler.Action;
-import io.aeron.logbuffer.Header;
 import io.ukehi.internal.aeron.AsyncPublication;
 import io.ukehi.internal.aeron.ClientStreams;
 import io.ukehi.internal.aeron.GroupStreams;
 import io.ukehi.internal.aeron.NamedDirectory;
 import io.ukehi.internal.connection.FragmentReceiver;
-import io.ukehi.internal.connection.MessageAssembler;
 import io.ukehi.internal.connection.Outlet;
 import io.ukehi.internal.os.ThisProcess;
+import io.ukehi.internal.thread.Sleeper;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -26,16 +21,14 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.CloseHelper;
-import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.IdleStrategy;
-import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;
 
 /**
- * Reaches members through Aeron: one subscription, and a publication to each member. It opens the subscription again
- * after the media driver was lost. A client that began with IPv4 alone gets a second one for its first member with
- * IPv6. Owned by the thread that uses the client, except for one callback on Aeron's thread.
+ * Reaches members through one media driver: a publication to each member, and a subscription for each of IPv4, IPv6
+ * and IPC, as far as they are needed. It opens them again after the media driver was lost. Owned by the thread that
+ * uses the client.
  */
 public final class AeronClientPort implements ClientPort
 {
@@ -53,21 +46,25 @@ public final class AeronClientPort implements ClientPort
     private final ResponseAddress responseAddress;
     private final int responseStreamId;
     private final int fragmentLimit;
-    /** Aeron's thread adds to it. */
-    private final ManyToOneConcurrentLinkedQueue<Integer> lostImages = new ManyToOneConcurrentLinkedQueue<>();
-    private final ControlledFragmentHandler fragments = this::onFragment;
-    private Subscription subscription;
-    /** Null until it is needed. */
-    private Subscription v6Subscription;
-    private long v6RegistrationId = Aeron.NULL_VALUE;
+    private final boolean hasIpc;
+    private final boolean hasUdp;
+    private boolean hasWork;
+    private final AsyncPublication.Observer observer = result -> hasWork = true;
+    private ReplyStream udp;
+    private ReplyStream v6;
+    private ReplyStream ipc;
     private AgentInvoker conductorInvoker;
     private boolean hasChecked;
     private long checkedNs;
     private long routesCheckedNs;
     private boolean isLost;
 
-    /** @throws RuntimeException if there is no media driver. */
-    public AeronClientPort(final LinkSettings settings, final FragmentReceiver receiver, final Listener listener)
+    /**
+     * @param borrowed as in {@link #borrow}.
+     * @throws RuntimeException if there is no media driver.
+     */
+    AeronClientPort(
+        final LinkSettings settings, final String borrowed, final FragmentReceiver receiver, final Listener listener)
     {
         this.receiver = receiver;
         this.listener = listener;
@@ -75,7 +72,9 @@ public final class AeronClientPort implements ClientPort
         responseStreamId = settings.responseStreamId() > 0 ?
             settings.responseStreamId() : GroupStreams.chooseForClient(ThreadLocalRandom.current());
         responseAddress = ResponseAddress.of(settings.responseChannel(), findRoutes(settings));
-        link = new AeronLink(settings);
+        hasIpc = null == settings.ipcSearch() && settings.members().stream().anyMatch(ClientEndpoint::isIpc);
+        hasUdp = !routes.isEmpty() || !ResponseAddress.isIpc(settings.responseChannel());
+        link = new AeronLink(settings, borrowed);
         try
         {
             listen();
@@ -85,6 +84,13 @@ public final class AeronClientPort implements ClientPort
             link.close();
             throw ex;
         }
+    }
+
+    /** A {@link ClientPort.Factory} for Aeron. */
+    public static ClientPort open(final LinkSettings settings, final FragmentReceiver receiver, final Listener listener)
+    {
+        return null == settings.ipcSearch() ?
+            new AeronClientPort(settings, null, receiver, listener) : new IpcClientPort(settings, receiver, listener);
     }
 
     /** Whether Aeron's own property names a directory, or a driver runs in the default one. */
@@ -138,47 +144,35 @@ public final class AeronClientPort implements ClientPort
 
     private void listen()
     {
-        subscription = link.aeron().addSubscription(
-            responseAddress.listenChannel(), responseStreamId, null, this::onImageLost);
-        conductorInvoker = link.aeron().conductorAgentInvoker();
-        while (!lostImages.isEmpty())
+        final Aeron aeron = link.aeron();
+        udp = new ReplyStream(aeron, responseAddress.listenChannel(), responseStreamId, receiver);
+        v6 = new ReplyStream(aeron, ResponseAddress.V6_CHANNEL, responseStreamId, receiver);
+        ipc = ReplyStream.overIpc(aeron, receiver);
+        if (hasUdp)
         {
-            lostImages.poll();
+            udp.open();
         }
-    }
-
-    private Action onFragment(final DirectBuffer buffer, final int offset, final int length, final Header header)
-    {
-        final int flags = header.flags() & MessageAssembler.WHOLE;
-        final int messageLength = MessageAssembler.FIRST == flags ? AsyncPublication.messageLengthOf(header) : 0;
-        return receiver.onFragment(header.sessionId(), flags, messageLength, buffer, offset, length) ?
-            Action.CONTINUE : Action.ABORT;
+        if (hasIpc)
+        {
+            ipc.open();
+        }
+        conductorInvoker = aeron.conductorAgentInvoker();
     }
 
     @Override
     public boolean hasImage(final int image)
     {
-        return null != subscription.imageBySessionId(image) ||
-            null != v6Subscription && null != v6Subscription.imageBySessionId(image);
-    }
-
-    /** Aeron's thread. */
-    private void onImageLost(final Image image)
-    {
-        lostImages.offer(image.sessionId());
+        return udp.hasImage(image) || v6.hasImage(image) || ipc.hasImage(image);
     }
 
     @Override
     public Outlet open(final ClientEndpoint member, final int termLength, final boolean isGrowth)
     {
-        final ChannelUri uri = ChannelUri.parse(member.channel());
-        if (null == uri.get(CommonContext.TERM_LENGTH_PARAM_NAME))
-        {
-            uri.put(CommonContext.TERM_LENGTH_PARAM_NAME, Integer.toString(termLength));
-        }
+        final ChannelUri uri = member.channelWith(termLength);
+        hasWork = true;
         if (member.isIpc())
         {
-            return new AsyncPublication(link.aeron(), uri.toString(), member.streamId());
+            return new AsyncPublication(link.aeron(), uri.toString(), member.streamId(), observer);
         }
         if (isGrowth)
         {
@@ -186,7 +180,7 @@ public final class AeronClientPort implements ClientPort
         }
         final Route route = routeTo(member);
         route.beforeOpen(uri);
-        final Outlet outlet = new AsyncPublication(link.aeron(), uri.toString(), member.streamId());
+        final Outlet outlet = new AsyncPublication(link.aeron(), uri.toString(), member.streamId(), observer);
         route.onOpen(outlet);
         return outlet;
     }
@@ -194,42 +188,30 @@ public final class AeronClientPort implements ClientPort
     @Override
     public String responseChannel(final ClientEndpoint member)
     {
-        final Route route = member.isIpc() || !responseAddress.isByRoute() ? null : routeTo(member);
+        if (member.isIpc())
+        {
+            return CommonContext.IPC_CHANNEL;
+        }
+        final Route route = responseAddress.isByRoute() ? routeTo(member) : null;
         final InetAddress local = null == route ? null : route.check();
         if (null != route && null == local && !route.isKnownOnlyToDriver())
         {
             return null;
         }
-        final Subscription listening = responseAddress.isDeafAt(local) ? listenForV6() : subscription;
-        final String resolved = null == listening ? null : listening.tryResolveChannelEndpointPort();
+        final ReplyStream listening = responseAddress.isDeafAt(local) ? v6 : udp;
+        if (!listening.tryOpen())
+        {
+            link.onWork();
+            return null;
+        }
+        final String resolved = listening.resolvedChannel();
         return null == resolved ? null : responseAddress.channelFor(local, resolved);
     }
 
-    /** Returns null until it is open. It does not wait, since the driver may be asking for a member's name. */
-    private Subscription listenForV6()
-    {
-        try
-        {
-            if (Aeron.NULL_VALUE == v6RegistrationId)
-            {
-                v6RegistrationId = link.aeron().asyncAddSubscription(
-                    ResponseAddress.V6_CHANNEL, responseStreamId, null, this::onImageLost);
-                link.onWork();
-            }
-            v6Subscription = null == v6Subscription ? link.aeron().getSubscription(v6RegistrationId) : v6Subscription;
-        }
-        catch (final AeronException ignore)
-        {
-            // The driver has ended, which the next check notices, or it has no socket to spare now.
-            v6RegistrationId = Aeron.NULL_VALUE;
-        }
-        return v6Subscription;
-    }
-
     @Override
-    public int responseStreamId()
+    public int responseStreamId(final ClientEndpoint member)
     {
-        return responseStreamId;
+        return member.isIpc() ? ipc.streamId : responseStreamId;
     }
 
     @Override
@@ -258,8 +240,7 @@ public final class AeronClientPort implements ClientPort
             return 0;
         }
         final int work = link.invokeDriver() + (null == conductorInvoker ? 0 : conductorInvoker.invoke());
-        final int count = subscription.controlledPoll(fragments, fragmentLimit) +
-            (null == v6Subscription ? 0 : v6Subscription.controlledPoll(fragments, fragmentLimit));
+        final int count = udp.poll(fragmentLimit) + v6.poll(fragmentLimit) + ipc.poll(fragmentLimit);
         if (count > 0)
         {
             link.onRead(count);
@@ -281,10 +262,31 @@ public final class AeronClientPort implements ClientPort
             }
             checkRoutes(nowNs);
         }
-        for (Integer image = lostImages.poll(); null != image; image = lostImages.poll())
+        if (!isLost)
         {
-            receiver.onImageLost(image);
+            udp.reportLost();
+            v6.reportLost();
+            ipc.reportLost();
         }
+    }
+
+    /**
+     * Uses the driver of another process from now on, instead of the client's own.
+     *
+     * @param directoryName null to return to the client's own driver.
+     */
+    void borrow(final String directoryName, final long nowNs)
+    {
+        if (link.borrow(directoryName) && renew())
+        {
+            listener.onPortRenewed(nowNs);
+        }
+    }
+
+    /** The sleep of the client's thread in {@link #idleStrategy()}, if the client can have a driver of its own. */
+    Sleeper sleeper()
+    {
+        return link.sleeper();
     }
 
     /** A member that was never reached, or is told a fixed address, also needs a socket with the present address. */
@@ -304,7 +306,7 @@ public final class AeronClientPort implements ClientPort
     /** Checks the media driver. Returns whether it has just connected to a new one. */
     private boolean renew()
     {
-        if (!isLost && !link.isLost(true))
+        if (!isLost && !link.isLost())
         {
             return false;
         }
@@ -332,7 +334,11 @@ public final class AeronClientPort implements ClientPort
     @Override
     public void onWork()
     {
-        link.onWork();
+        if (hasWork)
+        {
+            hasWork = false;
+            link.onWork();
+        }
     }
 
     @Override
@@ -389,14 +395,7 @@ public final class AeronClientPort implements ClientPort
     private void closeParts()
     {
         listener.onPortLost();
-        CloseHelper.quietCloseAll(subscription, v6Subscription);
-        if (null == v6Subscription && Aeron.NULL_VALUE != v6RegistrationId)
-        {
-            // The application's own Aeron client outlives this port.
-            CloseHelper.quietClose(() -> link.aeron().asyncRemoveSubscription(v6RegistrationId));
-        }
-        v6RegistrationId = Aeron.NULL_VALUE;
-        v6Subscription = null;
+        CloseHelper.quietCloseAll(udp, v6, ipc);
     }
 
     @Override

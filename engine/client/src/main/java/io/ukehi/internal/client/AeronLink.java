@@ -1,21 +1,22 @@
 package io.ukehi.internal.client;
 
 import io.aeron.Aeron;
-import io.aeron.CommonContext;
 import io.aeron.exceptions.TimeoutException;
 import io.ukehi.internal.aeron.ClientDriver;
 import io.ukehi.internal.aeron.DriverFiles;
 import io.ukehi.internal.aeron.DriverSecurity;
 import io.ukehi.internal.aeron.NamedDirectory;
 import io.ukehi.internal.shm.Doorbell;
-import io.ukehi.internal.shm.MemberDriver;
+import io.ukehi.internal.shm.DriverCounters;
+import io.ukehi.internal.shm.Ringer;
 import io.ukehi.internal.thread.ProcessHold;
+import io.ukehi.internal.thread.Sleeper;
 import java.util.List;
+import java.util.Objects;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.AgentTerminationException;
 import org.agrona.concurrent.IdleStrategy;
-import org.agrona.concurrent.status.CountersReader;
 
 /**
  * A client's connection to a media driver. If the client made its Aeron client itself, it survives the driver: when the
@@ -35,6 +36,9 @@ public final class AeronLink implements AutoCloseable
     private final ClientDriver driver;
     private final IdleStrategy idleStrategy;
     private ProcessHold hold = ProcessHold.NONE;
+    /** The directory of the driver that stands in for the client's own; null if there is none. */
+    private String borrowed;
+    private boolean isDriverChanged;
     private String directoryName;
     private Aeron aeron;
     private long driverStartMs;
@@ -43,13 +47,17 @@ public final class AeronLink implements AutoCloseable
     /** For the ringer. Aeron unmaps its own when the driver is gone. */
     private DriverFiles files;
 
-    /** @throws RuntimeException if there is no media driver. */
-    public AeronLink(final LinkSettings ctx)
+    /**
+     * @param borrowed as in {@link #borrow}.
+     * @throws RuntimeException if there is no media driver.
+     */
+    AeronLink(final LinkSettings ctx, final String borrowed)
     {
+        this.borrowed = borrowed;
         this.ctx = ctx;
         isOwn = null == ctx.aeron();
         security = null == ctx.securityDirectoryName() ? null :
-            new DriverSecurity(ctx.securityDirectoryName(), 0, false, errorHandler());
+            new DriverSecurity(ctx.securityDirectoryName(), 0, false, errorHandlerOf(ctx));
         driver = isOwn && ctx.embeddedDriver() ?
             new ClientDriver(ctx.aeronDirectoryName(), ctx.isDriverInvoked()).securedBy(security) : null;
         idleStrategy =
@@ -73,21 +81,52 @@ public final class AeronLink implements AutoCloseable
 
     private void connect()
     {
-        final Aeron.Context context =
-            null == driver ? new Aeron.Context().aeronDirectoryName(ctx.aeronDirectoryName()) : driver.launch();
+        final String host = hostDirectoryName();
+        if (null != host && NamedDirectory.isDenied(host))
+        {
+            // Aeron would try again for ever.
+            throw new IllegalStateException(NamedDirectory.absence(host));
+        }
+        final Aeron.Context context = null == host ? driver.launch() : new Aeron.Context().aeronDirectoryName(host);
+        isDriverChanged = false;
         directoryName = context.aeronDirectoryName();
         aeron = Aeron.connect(
-            context.errorHandler(errorHandler()).threadFactory(Thread.ofPlatform().daemon().factory()));
+            context.errorHandler(errorHandlerOf(ctx)).threadFactory(Thread.ofPlatform().daemon().factory()));
         driverStartMs = DriverFiles.read(directoryName, DriverFiles::startMs);
     }
 
-    /** Adds what is wrong with a client's security directory. */
-    public static void checkSecurity(final String property, final String directory, final List<String> problems)
+    /** The directory of the driver whose guest the client is; null if it uses its own. */
+    private String hostDirectoryName()
     {
-        DriverSecurity.check(property, directory, false, problems);
+        return null == driver ? ctx.aeronDirectoryName() : borrowed;
     }
 
-    private ErrorHandler errorHandler()
+    /**
+     * Lets the driver of another process stand in for the client's own, from the next {@link #tryConnect()} on.
+     *
+     * @param name of its directory; null to return to the client's own driver.
+     * @return whether that is a change. Then this link counts as lost.
+     */
+    boolean borrow(final String name)
+    {
+        final boolean isChange = !Objects.equals(name, borrowed);
+        isDriverChanged |= isChange;
+        borrowed = name;
+        return isChange;
+    }
+
+    /**
+     * Adds what is wrong with a client's security directory.
+     *
+     * @param isOfMember whether it must have the certificate of a member.
+     */
+    public static void checkSecurity(
+        final String property, final String directory, final boolean isOfMember, final List<String> problems)
+    {
+        DriverSecurity.check(property, directory, isOfMember, problems);
+    }
+
+    static ErrorHandler errorHandlerOf(final LinkSettings ctx)
     {
         return null == ctx.errorHandler() ? AeronLink::onError : ctx.errorHandler();
     }
@@ -95,10 +134,15 @@ public final class AeronLink implements AutoCloseable
     /** Aeron's default handler ends the program when the driver is gone; the client waits for the next one instead. */
     private static void onError(final Throwable error)
     {
-        if (!(error instanceof TimeoutException || error instanceof AgentTerminationException))
+        if (!isEndOfDriver(error))
         {
             System.err.println("ukehi: " + error);
         }
+    }
+
+    static boolean isEndOfDriver(final Throwable error)
+    {
+        return error instanceof TimeoutException || error instanceof AgentTerminationException;
     }
 
     public Aeron aeron()
@@ -115,17 +159,15 @@ public final class AeronLink implements AutoCloseable
     /**
      * Whether the driver has stopped or was replaced, or somebody has removed its files, as systemd does when the last
      * session of a user ends: then it can open no links.
-     *
-     * @param isSilent whether no node is heard: only then does this method check the driver.
      */
-    public boolean isLost(final boolean isSilent)
+    boolean isLost()
     {
         if (!isOwn)
         {
             return false;
         }
-        return null == aeron || aeron.isClosed() || null != driver && driver.hasEnded() ||
-            isSilent && driverStartMs != DriverFiles.read(directoryName, DriverFiles::startMs);
+        return null == aeron || isDriverChanged || aeron.isClosed() || null != driver && driver.hasEnded() ||
+            driverStartMs != DriverFiles.read(directoryName, DriverFiles::startMs);
     }
 
     /**
@@ -138,7 +180,7 @@ public final class AeronLink implements AutoCloseable
         drop();
         try
         {
-            if (!ctx.embeddedDriver() && !NamedDirectory.isActive(ctx.aeronDirectoryName()))
+            if (null != hostDirectoryName() && !NamedDirectory.isActive(hostDirectoryName()))
             {
                 return false;
             }
@@ -154,38 +196,24 @@ public final class AeronLink implements AutoCloseable
     }
 
     /**
-     * Directories of the media drivers that a client may use: Aeron's default one, or else those of the members that
-     * are reached by IPC.
+     * If the driver belongs to a node that sleeps, this link wakes it from now on. It does not do so with an Aeron
+     * client of the application, or the node would rely on it for all that this client is used for.
      */
-    public static List<String> findDrivers(final List<ClientEndpoint> members)
+    void openRinger()
     {
-        final String standard = CommonContext.getAeronDirectoryName();
-        final List<String> found = NamedDirectory.isActive(standard) ? List.of() :
-            members.stream().filter(ClientEndpoint::isIpc)
-                .flatMap(member -> MemberDriver.find(standard, member.memberId()).stream())
-                .filter(NamedDirectory::isActive).toList();
-        return found.isEmpty() ? List.of(standard) : found;
+        files = null == files && isOwn && null != hostDirectoryName() ? DriverFiles.map(directoryName) : files;
+        final int bell = null == files || null != ringer ?
+            DriverCounters.NONE : DriverCounters.find(files.counters(), Doorbell.TYPE_ID);
+        if (DriverCounters.NONE != bell)
+        {
+            ringer = new Ringer(files.counters(), bell, aeron.clientId());
+        }
     }
 
-    /**
-     * A node has answered. If the driver belongs to a node that sleeps, this link wakes it from now on. It does not do
-     * so with an Aeron client of the application, or the node would rely on it for all that this client is used for.
-     */
-    private void openRinger()
+    /** The sleep of the client's thread in {@link #idleStrategy()}, if the client can have a driver of its own. */
+    Sleeper sleeper()
     {
-        hasLookedForBell = true;
-        files = isOwn && null == driver ? DriverFiles.map(directoryName) : null;
-        if (null != files)
-        {
-            final CountersReader counters = files.counters();
-            counters.forEach((id, typeId, key, label) ->
-            {
-                if (Doorbell.TYPE_ID == typeId && null == ringer)
-                {
-                    ringer = new Ringer(counters, id, aeron.clientId());
-                }
-            });
-        }
+        return driver.clientSleeper;
     }
 
     /** How the waiting calls wait, unless the application has said so. */
@@ -227,6 +255,7 @@ public final class AeronLink implements AutoCloseable
     {
         if (!hasLookedForBell)
         {
+            hasLookedForBell = true;
             openRinger();
         }
         if (null != ringer)

@@ -37,6 +37,23 @@ public record ClientEndpoint(int memberId, String channel, int streamId)
         return channel.startsWith(AERON_IPC);
     }
 
+    /** Whether a list of endpoints, which may be null or wrong, reaches a member by IPC. */
+    public static boolean hasIpc(final String list)
+    {
+        return null != list && parse(list, 0, new ArrayList<>()).stream().anyMatch(ClientEndpoint::isIpc);
+    }
+
+    /** The channel for a publication. A length of term buffers in the endpoint has priority. */
+    ChannelUri channelWith(final int termLength)
+    {
+        final ChannelUri uri = ChannelUri.parse(channel);
+        if (null == uri.get(CommonContext.TERM_LENGTH_PARAM_NAME))
+        {
+            uri.put(CommonContext.TERM_LENGTH_PARAM_NAME, Integer.toString(termLength));
+        }
+        return uri;
+    }
+
     /** Whether the channel names the length of a term buffer, which then holds for all streams to it. */
     boolean hasTermLength()
     {

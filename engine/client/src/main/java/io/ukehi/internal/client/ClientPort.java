@@ -6,8 +6,8 @@ import io.ukehi.internal.connection.TermLengths;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
- * The network below a client. {@link AeronClientPort} implements it with Aeron, and the simulator without. The thread
- * that uses the client owns it.
+ * The network below a client. {@link AeronClientPort} and {@link IpcClientPort} implement it with Aeron, and the
+ * simulator without. The thread that uses the client owns it.
  */
 public interface ClientPort extends AutoCloseable
 {
@@ -26,6 +26,12 @@ public interface ClientPort extends AutoCloseable
 
         /** The port works again, and members must learn where it listens. */
         void onPortRenewed(long nowNs);
+
+        /**
+         * A member with an IPC endpoint can be reached that way, or no longer. Its earlier outlet must be closed. A
+         * port with only one media driver never calls this.
+         */
+        void onIpc(int memberId, boolean isReached, long nowNs);
     }
 
     /**
@@ -47,7 +53,8 @@ public interface ClientPort extends AutoCloseable
     /** The channel on which a member that was reached can answer now; null while that is unknown. Allocates. */
     String responseChannel(ClientEndpoint member);
 
-    int responseStreamId();
+    /** The stream on which a member answers. */
+    int responseStreamId(ClientEndpoint member);
 
     /** A random number greater than 0. */
     long randomId();

@@ -181,5 +181,16 @@ public final class ClientTransport implements AutoCloseable
             handler.onNewDriver();
             reopen(nowNs);
         }
+
+        @Override
+        public void onIpc(final int memberId, final boolean isReached, final long nowNs)
+        {
+            final Member member = members.withId(memberId);
+            if (member.isOpen)
+            {
+                handler.onClose(member.image);
+            }
+            member.onIpc(isReached, nowNs);
+        }
     }
 }

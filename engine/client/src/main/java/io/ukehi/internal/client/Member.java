@@ -27,6 +27,9 @@ public final class Member implements AutoCloseable
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long FALL_BACK_NS = TimeUnit.SECONDS.toNanos(5);
 
+    /** How long a member may be out of reach by IPC before the client tries its reported address. */
+    private static final long IPC_WAIT_NS = TimeUnit.SECONDS.toNanos(1);
+
     /**
      * What all members of a client need to open a publication.
      *
@@ -34,6 +37,12 @@ public final class Member implements AutoCloseable
      */
     record Streams(ClientPort port, BufferPool pool, int termLength)
     {
+    }
+
+    /** What the port has said last about IPC to this member. A port with only one media driver says nothing. */
+    private enum IpcState
+    {
+        UNTOLD, REACHED, MISSING
     }
 
     /** Changes only if the settings have given this address a wrong id. */
@@ -80,6 +89,10 @@ public final class Member implements AutoCloseable
     public String remark = "not asked yet";
 
     ClientEndpoint endpoint;
+    /** Its endpoint in the settings if that is IPC; otherwise null. */
+    final ClientEndpoint ipc;
+    private IpcState ipcState = IpcState.UNTOLD;
+    private long ipcChangedNs;
     /** Its address in the cluster's latest report on it; null before the first. */
     ClientEndpoint reported;
     /** Whether the client's settings or the cluster's latest list name it. */
@@ -108,6 +121,7 @@ public final class Member implements AutoCloseable
     {
         this.index = index;
         this.endpoint = endpoint;
+        ipc = endpoint.isIpc() ? endpoint : null;
         id = endpoint.memberId();
         retryAtNs = nowNs;
     }
@@ -119,6 +133,21 @@ public final class Member implements AutoCloseable
         responseChannel = null;
         refusal = null;
         retryAtNs = nowNs;
+    }
+
+    /** As {@link ClientPort.Listener#onIpc}. */
+    void onIpc(final boolean isReached, final long nowNs)
+    {
+        ipcState = isReached ? IpcState.REACHED : IpcState.MISSING;
+        ipcChangedNs = nowNs;
+        endpoint = ipc;
+        reopen(nowNs);
+    }
+
+    /** Whether its address does not matter now, because the client reaches it by IPC. */
+    boolean isIpcReached()
+    {
+        return IpcState.REACHED == ipcState;
     }
 
     /** The cluster has reported another address. The client forgets what it heard at the old address. */
@@ -186,6 +215,12 @@ public final class Member implements AutoCloseable
         if (null != displacedChannel)
         {
             fallBackIfDue(nowNs);
+        }
+        if (IpcState.MISSING == ipcState && endpoint == ipc && null != reported && nowNs - ipcChangedNs >= IPC_WAIT_NS)
+        {
+            // The member may come back without IPC. The client must not learn that only when this member leads.
+            endpoint = reported;
+            reopen(nowNs);
         }
         if (null == publication)
         {

@@ -168,7 +168,7 @@ public final class Members
             final Member member = null == known ? add(endpoint, nowNs) : known;
             final boolean hasMoved = null == member.reported ?
                 !isConfigured(member) && !member.endpoint.equals(endpoint) : !member.reported.equals(endpoint);
-            if (hasMoved)
+            if (hasMoved && !member.isIpcReached())
             {
                 member.moveTo(endpoint, nowNs);
             }
@@ -192,7 +192,7 @@ public final class Members
             final Member named = null == wrong.answer || wrong.id == wrong.answeredId ? null : withId(wrong.answeredId);
             // If the cluster itself has this address for the id, the settings are not at fault.
             if (null != named && null != named.reported && 0 != reportIdentity && reportIdentity == wrong.identity &&
-                !wrong.endpoint.equals(wrong.reported) && !wrong.endpoint.isIpc() && !named.endpoint.isIpc())
+                !wrong.endpoint.equals(wrong.reported) && null == wrong.ipc && null == named.ipc)
             {
                 hasChanged |= correctId(wrong, named, nowNs);
             }

@@ -157,7 +157,7 @@ public final class RequestPublisher
         to.isConnecting = true;
         connect.wrapAndApplyHeader(buffer, 0, header)
             .correlationId(Members.correlationId(to, number))
-            .responseStreamId(transport.port.responseStreamId())
+            .responseStreamId(transport.port.responseStreamId(to.endpoint))
             .endpointCount(endpointCount)
             .takesParts((short)1)
             .responseChannel(channel);
@@ -173,7 +173,7 @@ public final class RequestPublisher
         }
         statusRequest.wrapAndApplyHeader(buffer, 0, header)
             .correlationId(Members.correlationId(to, ++lastStatusId))
-            .responseStreamId(transport.port.responseStreamId())
+            .responseStreamId(transport.port.responseStreamId(to.endpoint))
             .responseChannel(channel);
         return send(to, statusRequest.limit()) > 0;
     }

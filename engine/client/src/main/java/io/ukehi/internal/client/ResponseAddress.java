@@ -6,8 +6,8 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 
 /**
- * The address at which a client listens, and the one that it sends to each member. By default it sends this machine's
- * address on the route to the member, so that a client needs only the members' addresses.
+ * The UDP address at which a client listens, and the one that it sends to each member. By default it sends this
+ * machine's address on the route to the member, so that a client needs only the members' addresses.
  *
  * @param listenChannel of the client's subscription.
  * @param host          the address for all members, or {@link #BY_ROUTE}.
@@ -35,16 +35,32 @@ public record ResponseAddress(String listenChannel, String host)
      */
     static ResponseAddress of(final String setting, final boolean isV6)
     {
+        if (isIpc(setting))
+        {
+            // A member that is reached by IPC always answers that way, and no other member can.
+            return of(BY_ROUTE, isV6);
+        }
         if (setting.startsWith(AERON))
         {
-            final ChannelUri uri = ChannelUri.parse(setting);
             return new ResponseAddress(
-                setting, uri.isIpc() ? BY_ROUTE : hostOf(uri.get(CommonContext.ENDPOINT_PARAM_NAME)));
+                setting, hostOf(ChannelUri.parse(setting).get(CommonContext.ENDPOINT_PARAM_NAME)));
         }
         // Listens on all addresses of this machine. Members may be on different networks, and behind address
         // translation the sent address is not one of this machine.
         final String any = isV6 || hostOf(setting).startsWith("[") ? ANY_V6 : ANY_V4;
         return new ResponseAddress(UDP + any + ":" + portOf(setting), hostOf(setting));
+    }
+
+    /** Whether a setting, which may be null, asks for replies over IPC. */
+    public static boolean isIpc(final String setting)
+    {
+        return null != setting && setting.startsWith(CommonContext.IPC_CHANNEL);
+    }
+
+    /** Whether the client's port is one that the user has chosen. */
+    boolean hasFixedPort()
+    {
+        return !ANY_PORT.equals(portOf(ChannelUri.parse(listenChannel).get(CommonContext.ENDPOINT_PARAM_NAME)));
     }
 
     /** Whether a host, with a port or without, needs a name service. */
@@ -56,7 +72,7 @@ public record ResponseAddress(String listenChannel, String host)
     /** Whether what a member is told depends on the route to it. */
     boolean isByRoute()
     {
-        return BY_ROUTE.equals(host) && !listenChannel.startsWith(CommonContext.IPC_CHANNEL);
+        return BY_ROUTE.equals(host);
     }
 
     /** Whether an address of this machine needs {@link #V6_CHANNEL}, because the client listens only for IPv4. */
@@ -130,10 +146,6 @@ public record ResponseAddress(String listenChannel, String host)
     String channelFor(final InetAddress local, final String resolved)
     {
         final ChannelUri uri = ChannelUri.parse(resolved);
-        if (uri.isIpc())
-        {
-            return CommonContext.IPC_CHANNEL;
-        }
         final String endpoint = uri.get(CommonContext.ENDPOINT_PARAM_NAME);
         if (!isReachable(hostOf(endpoint)))
         {

@@ -5,22 +5,26 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 
 /**
- * How another process wakes a node that runs its media driver and sleeps. Clients that use this driver, as those do
- * that reach the node by IPC, put their work into shared memory, which wakes no thread.
+ * How a node and a client in another process wake each other. They put their work into the shared memory of a media
+ * driver, which wakes no thread. So a node that runs its driver has a {@link Bell}, and so has a client that gets its
+ * replies by IPC. The other side has a {@link Ringer}.
  * <pre>
- *   counter in the driver's file           PORT while the node is awake, -PORT while it sleeps or is about to
+ *   counter in the driver's file           PORT while the thread is awake, -PORT while it sleeps or is about to
  *   datagram to that port of 127.0.0.1     id of the Aeron client that rings: 8 bytes, little endian
  * </pre>
- * The node sets the counter, looks for work once more, and then sleeps. The client hands its work over, then reads the
- * counter, and rings if the node sleeps. So either the node finds the work or the client sees that it has to ring.
+ * The sleeper sets the counter, looks for work once more, and then sleeps. The other side hands its work over, then
+ * reads the counter, and rings if it is negative. So either the sleeper finds the work, or the other side rings.
  * <p>
- * The node relies on this only for clients that it has heard ring. For all others it keeps looking: for older clients,
- * for plain Aeron clients, and for those in a container that shares its memory but not its network.
+ * The sleeper relies on this only for those that it has heard ring. For all others it keeps looking: for older
+ * releases, for plain Aeron clients, and for those in a container that shares its memory but not its network.
  */
 public final class Doorbell
 {
-    /** Type of the counter. */
+    /** Type of a node's counter. */
     public static final int TYPE_ID = 7099;
+
+    /** Type of a client's counter. Its key is the id of the stream of replies: 4 bytes, little endian. */
+    public static final int CLIENT_TYPE_ID = 7098;
 
     /** Length of a datagram in bytes. */
     public static final int RING_LENGTH = Long.BYTES;
@@ -31,7 +35,7 @@ public final class Doorbell
     {
     }
 
-    /** The node listens on this address, regardless of the machine's preferred address. */
+    /** A bell listens on this address, regardless of the machine's preferred address. */
     public static InetSocketAddress address(final int port)
     {
         try

@@ -8,8 +8,10 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.agrona.IoUtil;
@@ -29,6 +31,7 @@ public final class DriverDirectory implements AutoCloseable
     private static final String MARK = "-ukehi-";
     private static final String LOCK = ".lock";
     private static final int MAX_NAMES = 100;
+    private static final Set<PosixFilePermission> HIDDEN = PosixFilePermissions.fromString("rwx------");
 
     private final String name;
     private final Path lockPath;
@@ -117,13 +120,26 @@ public final class DriverDirectory implements AutoCloseable
                 for (final Path part :
                     List.of(directory, directory.resolve("images"), directory.resolve("publications")))
                 {
-                    Files.setPosixFilePermissions(part, PosixFilePermissions.fromString("rwx------"));
+                    Files.setPosixFilePermissions(part, HIDDEN);
                 }
             }
         }
         catch (final IOException ex)
         {
             throw new UncheckedIOException("cannot keep other users from " + directory, ex);
+        }
+    }
+
+    /** Whether a directory has the permissions of {@link #hide}. */
+    public static boolean isHidden(final String directoryName)
+    {
+        try
+        {
+            return HIDDEN.equals(Files.getPosixFilePermissions(Path.of(directoryName)));
+        }
+        catch (final IOException | UnsupportedOperationException ignore)
+        {
+            return false;
         }
     }
 

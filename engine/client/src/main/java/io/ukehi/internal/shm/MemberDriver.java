@@ -1,10 +1,13 @@
 package io.ukehi.internal.shm;
 
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -40,7 +43,7 @@ public final class MemberDriver
             Integer.toHexString(dataDirectory.toAbsolutePath().normalize().hashCode()));
     }
 
-    /** Directories that members with this id have used, sorted by name. There may be no driver in them. */
+    /** This user's directories that members with an id have used, sorted by name. They may have no driver. */
     public static List<String> find(final String aeronDirectory, final int memberId)
     {
         final Path base = Path.of(aeronDirectory).toAbsolutePath();
@@ -50,15 +53,26 @@ public final class MemberDriver
             .flatMap(parent -> find(parent, start, memberId).stream()).sorted().toList();
     }
 
+    /** Whether two directories are those of one member, which may get a number or another place at each start. */
+    public static boolean areOfOneMember(final String one, final String other)
+    {
+        return stemOf(one).equals(stemOf(other));
+    }
+
+    private static String stemOf(final String directoryName)
+    {
+        return Path.of(directoryName).getFileName().toString().replaceFirst("\\.[0-9]+$", "");
+    }
+
     private static List<String> find(final Path parent, final String start, final int memberId)
     {
         final List<String> found = new ArrayList<>();
-        try (DirectoryStream<Path> children = Files.newDirectoryStream(parent, Files::isDirectory))
+        try (DirectoryStream<Path> children = Files.newDirectoryStream(parent))
         {
             for (final Path child : children)
             {
                 final String name = child.getFileName().toString();
-                if (name.startsWith(start) && isOf(name.substring(start.length()), memberId))
+                if (name.startsWith(start) && isOf(name.substring(start.length()), memberId) && isOwn(child))
                 {
                     found.add(child.toString());
                 }
@@ -70,6 +84,26 @@ public final class MemberDriver
             return List.of();
         }
         return found;
+    }
+
+    /** Anybody can create a directory with this user's name in it. */
+    private static boolean isOwn(final Path directory)
+    {
+        try
+        {
+            final String owner = Files.readAttributes(directory, PosixFileAttributes.class, NOFOLLOW_LINKS)
+                .owner().getName();
+            return Files.isDirectory(directory) && ProcessHandle.current().info().user().orElse(owner).equals(owner);
+        }
+        catch (final UnsupportedOperationException ignore)
+        {
+            // Windows has a directory of temporary files for each user.
+            return Files.isDirectory(directory);
+        }
+        catch (final IOException ignore)
+        {
+            return false;
+        }
     }
 
     /** A cluster id may be negative, so the parts are counted from the end. */

@@ -50,7 +50,7 @@ class EmbeddedDriverTest
     private void launch(final boolean isInvoked)
     {
         final DriverThreads threads = new DriverThreads(true);
-        driver = new EmbeddedDriver(context, null, isInvoked, sockets, threads);
+        driver = new EmbeddedDriver(context, null, null, isInvoked, sockets, threads);
         aeron = Aeron.connect(EmbeddedDriver.clientContext(driver.directoryName(), threads)
             .errorHandler(Throwable::printStackTrace).driverAgentInvoker(driver.invoker())
             .useConductorAgentInvoker(true));

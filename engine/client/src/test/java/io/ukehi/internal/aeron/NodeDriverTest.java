@@ -9,9 +9,11 @@ import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.ukehi.internal.events.ErrorLog;
 import java.io.File;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.agrona.CloseHelper;
@@ -53,7 +55,7 @@ class NodeDriverTest
     private void open(final boolean isExternal)
     {
         open(new DriverSettings(1, 0, false, 128, isExternal, !isExternal,
-            directory.resolve("driver").toString(), false, BusySpinIdleStrategy::new, null));
+            directory.resolve("driver").toString(), false, BusySpinIdleStrategy::new, null, null));
     }
 
     private void open(final DriverSettings settings)
@@ -106,7 +108,7 @@ class NodeDriverTest
             return WaitForWork.LOOK;
         }, YieldingIdleStrategy.INSTANCE);
         final DriverSettings settings = new DriverSettings(
-            1, 0, false, 128, false, false, directory.resolve("driver").toString(), false, () -> failing, null);
+            1, 0, false, 128, false, false, directory.resolve("driver").toString(), false, () -> failing, null, null);
         shared = isShared ?
             new SharedDriver(settings, 2, 0, false, null, null, new ErrorLog(errors::add), SystemNanoClock.INSTANCE) :
             null;
@@ -115,6 +117,25 @@ class NodeDriverTest
         final NetworkException thrown = assertThrows(
             NetworkException.class, () -> await(() -> aeron.doWork(nowNs) < 0));
         assertEquals(fault, thrown.getCause());
+    }
+
+    /** The first driver runs on, so its heartbeat stays fresh, as that of a killed one does for ten seconds. */
+    @Test
+    void shouldMoveAtOnceToAnExternalDriverThatHasReplacedItsOwn() throws Exception
+    {
+        final String name = directory.resolve("driver").toString();
+        try (MediaDriver first = launchDriver())
+        {
+            open(true);
+            Files.move(first.context().aeronDirectory().toPath(), directory.resolve("killed"));
+            driver = launchDriver();
+            aeron.doWork(nowNs + TimeUnit.SECONDS.toNanos(1));
+
+            assertTrue(aeron.isOpen());
+            assertEquals(1, errors.size());
+            assertTrue(errors.get(0).getMessage().endsWith("another driver has started in " + name), errors::toString);
+            aeron.close();
+        }
     }
 
     @Test

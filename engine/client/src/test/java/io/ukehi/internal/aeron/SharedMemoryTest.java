@@ -19,7 +19,7 @@ class SharedMemoryTest
 {
     private static final long PETABYTE = 1L << 50;
     private static final DriverSettings SETTINGS =
-        new DriverSettings(1, 1, false, 128, false, true, "", false, BusySpinIdleStrategy::new, null);
+        new DriverSettings(1, 1, false, 128, false, true, "", false, BusySpinIdleStrategy::new, null, null);
 
     @TempDir
     private Path directory;

@@ -104,7 +104,7 @@ class ResponseAddressTest
         assertEquals(channel, address.listenChannel());
         assertEquals("aeron:udp?endpoint=localhost:7",
             address.channelFor(null, "aeron:udp?endpoint=localhost:7|interface=lo"));
-        assertEquals("aeron:ipc", ResponseAddress.of("aeron:ipc", false).channelFor(null, "aeron:ipc"));
+        assertEquals(ResponseAddress.of(ResponseAddress.BY_ROUTE, false), ResponseAddress.of("aeron:ipc", false));
     }
 
     @ParameterizedTest

@@ -1,6 +1,9 @@
 package io.ukehi.internal.shm;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,6 +37,25 @@ class MemberDriverTest
 
         ofMember.sort(null);
         assertEquals(ofMember, found);
+    }
+
+    @Test
+    void shouldRecognizeAMembersDirectoryWithANumberOrInAnotherPlace()
+    {
+        final String name = MemberDriver.directoryName("/dev/shm/aeron-a", 1, 0, 1, Path.of("one"));
+        assertTrue(MemberDriver.areOfOneMember(name, name.replace("/dev/shm", "/tmp") + ".2"));
+        assertFalse(MemberDriver.areOfOneMember(
+            name, MemberDriver.directoryName("/dev/shm/aeron-a", 1, 0, 1, Path.of("other"))));
+    }
+
+    @Test
+    void shouldPassOverTheDirectoryOfAnotherUser() throws IOException
+    {
+        assumeTrue("root".equals(ProcessHandle.current().info().user().orElse(null)), "only root gives files away");
+        final String aeron = directory.resolve("aeron-root").toString();
+        Files.setOwner(Path.of(create(aeron, 1, 2)),
+            directory.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody"));
+        assertEquals(List.of(), MemberDriver.find(aeron, 2));
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.ukehi.internal.transport;
 import io.aeron.Aeron;
 import io.ukehi.internal.aeron.AsyncPublication;
 import io.ukehi.internal.aeron.Caller;
+import io.ukehi.internal.aeron.ClientRinger;
 import io.ukehi.internal.aeron.DriverSecurity;
 import io.ukehi.internal.connection.FragmentReceiver;
 import io.ukehi.internal.connection.Outlet;
@@ -40,7 +41,8 @@ public final class AeronFrontendPort implements FrontendPort
     @Override
     public Outlet open(final String channel, final int responseStreamId)
     {
-        return new AsyncPublication(aeron, channel, responseStreamId);
+        return new AsyncPublication(
+            aeron, channel, responseStreamId, ClientRinger.of(aeron, channel, responseStreamId));
     }
 
     /** UDP and IPC share the limit, and take turns to be first. */

@@ -2,6 +2,7 @@ package io.ukehi.internal.cli;
 
 import io.ukehi.internal.cli.common.Output;
 import io.ukehi.kv.KvStateMachine;
+import io.ukehi.node.DriverMode;
 import io.ukehi.node.NodeContext;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -42,6 +43,10 @@ final class DoctorCommand implements Callable<Integer>
         findings.add(Disk.check(Path.of(context.dataDirectoryName()), 2L * context.segmentLength()));
         context.describeBudget().forEach(line -> findings.add(Finding.ok("budget", line)));
         context.budgetWarnings().forEach(warning -> findings.add(Finding.warning("budget", "the member " + warning)));
+        if (DriverMode.EXTERNAL == context.driverMode())
+        {
+            findings.add(Limits.externalDriver(context));
+        }
         findings.add(Limits.sharedMemory(context));
         findings.add(Limits.openFiles(context));
         findings.add(Limits.clock());

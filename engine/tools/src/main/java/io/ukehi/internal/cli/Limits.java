@@ -1,13 +1,14 @@
 package io.ukehi.internal.cli;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.ukehi.internal.aeron.NamedDirectory;
 import io.ukehi.internal.shm.DriverDirectory;
 import io.ukehi.node.NodeContext;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 
-/** Checks what the operating system gives a process: shared memory, open files, and a synchronized clock. */
+/** Checks what the machine gives a member: a media driver, shared memory, open files, and a synchronized clock. */
 final class Limits
 {
     private static final long MEBIBYTE = 1 << 20;
@@ -19,6 +20,15 @@ final class Limits
 
     private Limits()
     {
+    }
+
+    static Finding externalDriver(final NodeContext context)
+    {
+        final String what = "media driver";
+        final String absence = NamedDirectory.absence(context.aeronDirectoryName());
+        return null == absence ? Finding.ok(what, "an external one runs in " + context.aeronDirectoryName()) :
+            Finding.problem(what, absence + ". With " + NodeContext.DRIVER_MODE_PROP_NAME +
+                " = EXTERNAL the driver must run before the member starts");
     }
 
     static Finding sharedMemory(final NodeContext context)

@@ -234,7 +234,7 @@ final class LoadCommand implements Callable<Integer>
         else if (Measure.SUBSCRIBERS == measure)
         {
             final ClientContext context = LoadClient.configure(cluster.contextsOfKeys().get(group));
-            if (!Strings.isEmpty(context.aeronDirectoryName()))
+            if (context.embeddedDriver() && !Strings.isEmpty(context.aeronDirectoryName()))
             {
                 // Two media drivers cannot share a directory.
                 context.aeronDirectoryName(Path.of(context.aeronDirectoryName()) + "-subscriber");

@@ -27,9 +27,15 @@ class DoctorCommandTest
 
     private String run(final int expectedCode, final String members, final Path data) throws IOException
     {
+        return run(expectedCode, members, data, "");
+    }
+
+    private String run(final int expectedCode, final String members, final Path data, final String moreSettings)
+        throws IOException
+    {
         final Path config = directory.resolve("node.properties");
         Files.writeString(config, "ukehi.member.id=1\nukehi.members=" + members + "\nukehi.data.dir=" + data + "\n" +
-            "ukehi.segment.length=4m\n");
+            "ukehi.segment.length=4m\n" + moreSettings);
         final ByteArrayOutputStream output = new ByteArrayOutputStream();
         final PrintStream out = System.out;
         System.setOut(new PrintStream(output, true, StandardCharsets.UTF_8));
@@ -67,6 +73,14 @@ class DoctorCommandTest
     {
         final String text = run(0, self() + ",2=localhost:" + ports[2] + ":" + ports[3], directory);
         assertTrue(text.matches("(?s).*round trip to member 2: [0-9.]+ ms.*socket buffers: .* KiB.*"), text);
+    }
+
+    @Test
+    void shouldMissAnExternalDriver() throws IOException
+    {
+        final Path driver = directory.resolve("driver");
+        final String text = run(1, self(), directory, "ukehi.driver.mode=EXTERNAL\nukehi.aeron.dir=" + driver);
+        assertTrue(text.contains("problem  media driver: no media driver runs in " + driver), text);
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.ukehi.internal.cli.common;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.ClientTimeoutException;
 import io.ukehi.client.UkehiClient;
+import io.ukehi.internal.client.ClientEndpoint;
 import io.ukehi.internal.settings.Settings;
 import io.ukehi.internal.settings.TypedText;
 import io.ukehi.kv.KvClient;
@@ -32,9 +33,9 @@ public final class ClusterOptions
     @Option(
         names = {"-e", "--endpoints"},
         paramLabel = "LIST",
-        description = "Where members take clients: ID=HOST:PORT,... Default: the property ukehi.client.endpoints, " +
-            "the variable UKEHI_CLIENT_ENDPOINTS, the settings of this machine's member, or the cluster of " +
-            "\"ukehi dev\".")
+        description = "Where members take clients: ID=HOST:PORT,... or ID=ipc for a member on this machine. " +
+            "Default: the property ukehi.client.endpoints, the variable UKEHI_CLIENT_ENDPOINTS, the settings of " +
+            "this machine's member, or the cluster of \"ukehi dev\".")
     String endpoints;
 
     @Option(names = "--cluster-id", paramLabel = "N", description = "The members' ukehi.cluster.id. Default: 1.")
@@ -255,7 +256,7 @@ public final class ClusterOptions
     {
         final ClientContext context = given().groups(groupCount).groupId(id);
         // Two media drivers cannot share a directory.
-        return Strings.isEmpty(context.aeronDirectoryName()) ? context :
+        return !context.embeddedDriver() || Strings.isEmpty(context.aeronDirectoryName()) ? context :
             context.aeronDirectoryName(Path.of(context.aeronDirectoryName()) + "-group-" + id);
     }
 
@@ -263,7 +264,6 @@ public final class ClusterOptions
     public ClientContext given()
     {
         final ClientContext context = new ClientContext()
-            .embeddedDriver(true)
             .connectTimeoutNs(timeoutNs())
             .messageTimeoutNs(timeoutNs());
         if (null != endpoints)
@@ -283,6 +283,10 @@ public final class ClusterOptions
             defaultEndpoints = "the default ones, of \"ukehi dev\": " + DEV_ENDPOINTS;
             // The default addresses may belong to a single node, which is a cluster too.
             context.endpoints(DEV_ENDPOINTS).tellsEndpointCount(false);
+        }
+        if (!ClientEndpoint.hasIpc(context.endpoints()))
+        {
+            context.embeddedDriver(true);
         }
         if (null != clusterId)
         {

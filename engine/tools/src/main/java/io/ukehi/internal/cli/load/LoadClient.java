@@ -9,6 +9,7 @@ import io.ukehi.client.ReplyListener;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
+import io.ukehi.internal.client.ClientEndpoint;
 import io.ukehi.internal.transport.ClientFrontendConfig;
 import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvEntry;
@@ -70,7 +71,11 @@ public final class LoadClient implements EchoClient, ReplyListener, QueryListene
     /** Gives a client the settings of a load: the generator's thread runs its media driver. Returns the context. */
     public static ClientContext configure(final ClientContext context)
     {
-        return context.embeddedDriver(true).useDriverInvoker(true).fragmentLimit(FRAGMENT_LIMIT);
+        if (!ClientEndpoint.hasIpc(context.endpoints()))
+        {
+            context.embeddedDriver(true);
+        }
+        return context.useDriverInvoker(true).fragmentLimit(FRAGMENT_LIMIT);
     }
 
     /** Sends queries instead of commands. */

@@ -1,10 +1,9 @@
-package io.ukehi.internal.aeron;
+package io.ukehi.internal.shm;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.internal.shm.Doorbell;
 import io.ukehi.internal.thread.Sleeper;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -22,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-class NodeBellTest
+class BellTest
 {
     /** Longer than the test may take: a thread that sleeps so long was not woken. */
     private static final long FOR_EVER_NS = TimeUnit.HOURS.toNanos(1);
@@ -31,12 +30,12 @@ class NodeBellTest
     private static final long CLIENT_ID = 42;
 
     private final Sleeper sleeper = new Sleeper();
-    private final AtomicCounter counter = new CountersManager(
+    private final CountersManager counters = new CountersManager(
         new UnsafeBuffer(ByteBuffer.allocateDirect(4 * COUNTERS_LENGTH)),
-        new UnsafeBuffer(ByteBuffer.allocateDirect(COUNTERS_LENGTH)))
-        .newCounter("bell", Doorbell.TYPE_ID);
+        new UnsafeBuffer(ByteBuffer.allocateDirect(COUNTERS_LENGTH)));
+    private final AtomicCounter counter = counters.newCounter("bell", Doorbell.TYPE_ID);
     private final AtomicLong rungBy = new AtomicLong();
-    private final NodeBell bell = new NodeBell(sleeper, rungBy::set, counter);
+    private final Bell bell = new Bell(sleeper, rungBy::set, counters, counter.id());
 
     @AfterEach
     void close()
@@ -56,6 +55,15 @@ class NodeBellTest
         bell.onWork();
         assertEquals(port, counter.get());
         assertTrue(bell.onSleep());
+    }
+
+    @Test
+    void shouldLeaveACounterAloneThatServesAnotherPurpose()
+    {
+        counters.setCounterRegistrationId(counter.id(), 7);
+        counter.set(1);
+        bell.onSleep();
+        assertEquals(1, counter.get());
     }
 
     /** Each handover may fall into any moment around a sleep. One that is missed is never seen. */

@@ -1,4 +1,4 @@
-package io.ukehi.node;
+package io.ukehi.internal.thread;
 
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -22,13 +22,13 @@ import org.agrona.concurrent.NanoClock;
  * <p>
  * Each thread needs its own instance. Times are in nanoseconds.
  */
-final class PollFirst implements IdleStrategy
+public final class PollFirst implements IdleStrategy
 {
     /** Longest time of polling after work. */
     static final long POLL_NS = TimeUnit.MICROSECONDS.toNanos(100);
 
     /** Longest polling for a command, longest mean wait of such commands, and longest gap before one. */
-    static final long COMMAND_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    public static final long COMMAND_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
     /** A longer yield has lost the CPU to a thread that keeps it. */
     static final long LONG_YIELD_NS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -82,7 +82,7 @@ final class PollFirst implements IdleStrategy
      * @param yielding   lets other threads run between two polls.
      * @param isInFlight whether a command waits for the disk or for followers.
      */
-    PollFirst(
+    public PollFirst(
         final IdleStrategy sleeping, final Runnable yielding, final BooleanSupplier isInFlight, final NanoClock clock)
     {
         this.sleeping = sleeping;

@@ -1,8 +1,7 @@
-package io.ukehi.internal.aeron;
+package io.ukehi.internal.shm;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.ukehi.internal.shm.Doorbell;
 import io.ukehi.internal.thread.Sleeper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -10,28 +9,33 @@ import java.net.StandardProtocolFamily;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.util.function.LongConsumer;
-import org.agrona.concurrent.status.AtomicCounter;
+import org.agrona.concurrent.status.CountersReader;
 
-/** A node's side of the {@link Doorbell}. Owned by the duty cycle. */
-final class NodeBell implements AutoCloseable
+/** The sleeping side of the {@link Doorbell}. Owned by the thread that sleeps. */
+public final class Bell implements AutoCloseable
 {
     private final Sleeper sleeper;
     private final LongConsumer onRing;
     private final ByteBuffer datagram = ByteBuffer.allocateDirect(Doorbell.RING_LENGTH).order(LITTLE_ENDIAN);
     private final DatagramChannel socket;
     private final int port;
-    private final AtomicCounter counter;
+    private final CountersReader counters;
+    private final int counterId;
+    private final long registrationId;
     private boolean isTold;
 
     /**
-     * @param sleeper on which the node sleeps.
-     * @param onRing  gets the id of each Aeron client that rings.
-     * @param counter of type {@link Doorbell#TYPE_ID}; closed by its owner.
+     * @param sleeper   on which the thread sleeps.
+     * @param onRing    gets the id of each Aeron client that rings.
+     * @param counters  of the media driver. They must stay mapped until this is closed, which Aeron's own do not.
+     * @param counterId of a type of {@link Doorbell}.
      * @throws UncheckedIOException if this machine has no port for it.
      */
-    NodeBell(final Sleeper sleeper, final LongConsumer onRing, final AtomicCounter counter)
+    public Bell(final Sleeper sleeper, final LongConsumer onRing, final CountersReader counters, final int counterId)
     {
-        this.counter = counter;
+        this.counters = counters;
+        this.counterId = counterId;
+        registrationId = counters.getCounterRegistrationId(counterId);
         this.sleeper = sleeper;
         this.onRing = onRing;
         try
@@ -45,15 +49,15 @@ final class NodeBell implements AutoCloseable
             throw new UncheckedIOException(ex);
         }
         sleeper.watch(socket, this::read);
-        counter.setRelease(port);
+        set(port);
     }
 
     /**
-     * Before the node sleeps.
+     * Before the thread sleeps.
      *
-     * @return whether clients have only now been told: the node has to look for work once more.
+     * @return whether the other side has only now been told: the thread has to look for work once more.
      */
-    boolean onSleep()
+    public boolean onSleep()
     {
         if (isTold)
         {
@@ -64,18 +68,18 @@ final class NodeBell implements AutoCloseable
         return true;
     }
 
-    /** Volatile: what the node reads afterwards, it reads when clients can see the value. */
+    /** Volatile: what the thread reads afterwards, it reads when the other side can see the value. */
     private void set(final long value)
     {
-        // Aeron unmaps the file when the driver is gone.
-        if (!counter.isClosed())
+        // The driver gives the counter to others if it has given its owner up.
+        if (registrationId == counters.getCounterRegistrationId(counterId))
         {
-            counter.set(value);
+            counters.valuesBuffer().putLongVolatile(CountersReader.counterOffset(counterId), value);
         }
     }
 
-    /** The node has work, and will look for more without being woken. */
-    void onWork()
+    /** The thread has work, and will look for more without being woken. */
+    public void onWork()
     {
         if (isTold)
         {
@@ -84,7 +88,8 @@ final class NodeBell implements AutoCloseable
         }
     }
 
-    private void read()
+    /** Takes the rings that have come. The sleeper does that by itself when they wake it. */
+    public void read()
     {
         try
         {

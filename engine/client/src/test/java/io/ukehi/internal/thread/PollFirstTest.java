@@ -1,4 +1,4 @@
-package io.ukehi.node;
+package io.ukehi.internal.thread;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

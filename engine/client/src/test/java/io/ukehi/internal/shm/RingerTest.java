@@ -1,9 +1,8 @@
-package io.ukehi.internal.client;
+package io.ukehi.internal.shm;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.ukehi.internal.shm.Doorbell;
 import io.ukehi.internal.thread.Sleeper;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -94,6 +93,17 @@ class RingerTest
         assertEquals(0, takeRings());
         ringer.onRead(20);
         assertEquals(1, takeRings());
+    }
+
+    @Test
+    void shouldNotRingWhenTheCounterServesAnotherPurpose()
+    {
+        counter.set(Long.MIN_VALUE);
+        ringer.onWork();
+        counter.set(-port);
+        counters.setCounterRegistrationId(counter.id(), 7);
+        ringer.onWork();
+        assertEquals(0, takeRings());
     }
 
     @Test
