@@ -4,11 +4,14 @@ import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.internal.raft.Digests;
 import io.ukehi.internal.raft.Failure;
 import io.ukehi.internal.replica.SessionGate;
+import io.ukehi.internal.replica.SnapshotPolicy;
 import io.ukehi.internal.statemachine.SkippedCall;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.ForwardingStateMachine;
+import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.statemachine.StateMachine;
 import java.util.List;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -158,6 +161,85 @@ class FailuresTest extends ThreeMembers
         run(2000);
 
         one.assertStopped("has failed on a majority", "replace the member");
+    }
+
+    @Test
+    void shouldReportNothingAboutTheStateThatASnapshotIsReplacing()
+    {
+        final int snapshotIndex = 230;
+        snapshots = new SnapshotPolicy(snapshotIndex, 0, 0, 1, 0, 0, 4096);
+        begin(faulty(), faulty(), slowlyLoading(faulty()));
+        while (one.replica.log().lastIndex() < snapshotIndex - 40)
+        {
+            offerLongOrder();
+            run(2);
+        }
+        // The first segment ends after the failed command, and the snapshot before the record of the failure.
+        final long index = offer("pay");
+        while (one.replica.log().lastIndex() < snapshotIndex)
+        {
+            offerLongOrder();
+        }
+        while (three.replica.appliedIndex() < index)
+        {
+            run(1);
+        }
+        three.isDeaf = true;
+        run(6000);
+        assertEquals(index, three.replica.checks().undecidedIndex());
+
+        three.isDeaf = false;
+        boolean hasRecordWhileLoading = false;
+        for (int ms = 0; ms < 3000; ms++)
+        {
+            run(1);
+            if (three.replica.snapshotLoadedPercent() >= 0)
+            {
+                hasRecordWhileLoading |= null != three.replica.raft().findings().nextFailure();
+                assertEquals(0, three.replica.checks().differentIndex(), "the index of a difference");
+                assertEquals(0, three.replica.checks().undecidedIndex(), "the index of a wait");
+            }
+        }
+        assertTrue(hasRecordWhileLoading);
+        assertEquals(one.replica.stateDigest(), three.replica.stateDigest());
+    }
+
+    /** The node waits 100 ms for a loader that is not ready. */
+    private static StateMachine slowlyLoading(final StateMachine machine)
+    {
+        return new ForwardingStateMachine(machine)
+        {
+            @Override
+            public SnapshotLoader onLoadSnapshot()
+            {
+                final SnapshotLoader loader = super.onLoadSnapshot();
+                return new SnapshotLoader()
+                {
+                    @Override
+                    public boolean isReady()
+                    {
+                        return false;
+                    }
+
+                    @Override
+                    public void onRecord(final DirectBuffer buffer, final int offset, final int length)
+                    {
+                        loader.onRecord(buffer, offset, length);
+                    }
+
+                    @Override
+                    public void onEnd()
+                    {
+                        loader.onEnd();
+                    }
+                };
+            }
+        };
+    }
+
+    private void offerLongOrder()
+    {
+        offer(String.format("%232d", one.replica.log().lastIndex()));
     }
 
     @Test

@@ -73,6 +73,8 @@ abstract class ThreeMembers
         Replica replica;
         RuntimeException failure;
         boolean hasTakenPart;
+        /** Whether all messages to the member are lost. */
+        boolean isDeaf;
         SnapshotStore store;
 
         private Subscriber subscriber;
@@ -207,7 +209,7 @@ abstract class ThreeMembers
                 body.getBytes(bodyOffset, message, headerLength, bodyLength);
             }
             final Member to = all.get(Math.abs(toId) - 1);
-            return null == to.replica || to.inbox.add(message);
+            return null == to.replica || to.isDeaf || to.inbox.add(message);
         }
 
         @Override

@@ -403,8 +403,9 @@ class ReplicaSnapshotTest
     private void installNewest()
     {
         open();
-        final SnapshotExchange exchange = new ReplicaSnapshots(
-            store, policy, 1, wal, new CommandApplier(wal, new KvStateMachine(), null, 1024), null, null).exchange;
+        final CommandApplier applier = new CommandApplier(wal, new KvStateMachine(), null, 1024);
+        final SnapshotExchange exchange =
+            new ReplicaSnapshots(store, policy, 1, wal, applier, replica.checks(), null).exchange;
         final UnsafeBuffer offer = new UnsafeBuffer(new byte[4096]);
         final int length = store.newest().encode(offer, 0);
         assertTrue(exchange.begin(exchange.read(offer, 0, length)));

@@ -92,12 +92,17 @@ public final class Checks implements EntryWatcher
         }
     }
 
+    /** A snapshot begins to replace the state, together with the calls that have failed in that state. */
+    public void onLoading(final long index)
+    {
+        failures.onLoading(index);
+    }
+
     /** A snapshot has replaced the state. No check may have covered it, so the member asks for one. */
     public void onLoaded(final long index, final boolean hasDigest)
     {
         digester.onLoaded(hasDigest);
         comparison.onLoaded(index);
-        failures.onLoaded(index);
         onEntry(index);
         if (hasDigest && policy.isOn())
         {

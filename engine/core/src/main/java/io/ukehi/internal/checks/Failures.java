@@ -64,7 +64,8 @@ final class Failures
         this.listener = listener;
     }
 
-    void onLoaded(final long index)
+    /** The log after the snapshot arrives during the load, and must not be held against the state before it. */
+    void onLoading(final long index)
     {
         loadedIndex = index;
         reports.own.failure = null;

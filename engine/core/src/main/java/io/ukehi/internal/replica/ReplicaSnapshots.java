@@ -147,6 +147,7 @@ final class ReplicaSnapshots
         final SnapshotInput input = store.read(manifest, 0);
         Invariant.check(null != input, "there is room for a reader", manifest.index());
         load = new StateLoad(applier, input);
+        checks.onLoading(manifest.index());
         turns.end();
         taskLength = 0;
     }
