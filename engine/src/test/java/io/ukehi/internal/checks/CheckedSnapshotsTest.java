@@ -1,6 +1,7 @@
 package io.ukehi.internal.checks;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.internal.replica.SnapshotPolicy;
@@ -9,6 +10,7 @@ import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.SnapshotTask;
 import io.ukehi.statemachine.SnapshotWriter;
 import io.ukehi.statemachine.StateMachine;
+import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -34,6 +36,9 @@ class CheckedSnapshotsTest extends ThreeMembers
         long frozenCount = -1;
         long frozenNs;
         long writtenNs;
+        /** How long the writing of a snapshot takes. */
+        long writingNs;
+        boolean isPausing;
 
         @Override
         public void onCommand(
@@ -58,7 +63,7 @@ class CheckedSnapshotsTest extends ThreeMembers
         @Override
         public boolean isAppliedDuringSnapshot()
         {
-            return true;
+            return !isPausing;
         }
 
         @Override
@@ -78,17 +83,21 @@ class CheckedSnapshotsTest extends ThreeMembers
                 public boolean doWork(final SnapshotWriter writer)
                 {
                     writtenNs = 0 == writtenNs ? nowNs : writtenNs;
-                    return writer.write(new UnsafeBuffer(new byte[8]), 0, 8);
+                    return nowNs - writtenNs >= writingNs && writer.write(new UnsafeBuffer(new byte[8]), 0, 8);
                 }
             };
         }
     }
 
+    private static SnapshotPolicy policy(final long length, final long intervalNs, final long logMax)
+    {
+        return new SnapshotPolicy(50, length, intervalNs, 1, SnapshotPolicy.BY_BYTES, SnapshotPolicy.BY_BYTES, 4096)
+            .amortized(100, logMax).sparing(10 * STATE).adaptive(4096, STATE);
+    }
+
     private void begin(final long length, final long intervalNs, final long logMax)
     {
-        snapshots = new SnapshotPolicy(
-            50, length, intervalNs, 1, SnapshotPolicy.BY_BYTES, SnapshotPolicy.BY_BYTES, 4096)
-            .amortized(100, logMax).sparing(10 * STATE).adaptive(4096, STATE);
+        snapshots = policy(length, intervalNs, logMax);
         begin(first, second, third);
         run(1000);
     }
@@ -111,6 +120,43 @@ class CheckedSnapshotsTest extends ThreeMembers
         run(2000);
         assertEquals(100, first.frozenCount, 10);
         assertTrue(first.writtenNs > second.writtenNs + 100 * MS, "the leader comes last");
+    }
+
+    /** Member 3 waits for its rank, and meanwhile the snapshot of member 2 becomes due, which has the first rank. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 65, 75, 85, 145, 155})
+    void shouldWriteInTurnWhenTwoMembersFindItFreeTogether(final int laterMs)
+    {
+        second.writingNs = 200 * MS;
+        third.writingNs = 200 * MS;
+        all.forEach(member -> member.deliveryNs = 30 * MS);
+        one.start(first);
+        snapshots = policy(0, (4000 + laterMs) * MS, Long.MAX_VALUE);
+        two.start(second);
+        snapshots = policy(0, 4000 * MS, Long.MAX_VALUE);
+        three.start(third);
+        run(1500);
+        leader().replica.raft().transferLeadership(1);
+        run(4500);
+
+        assertTrue(second.writtenNs > 0 && third.writtenNs > 0, "both have had a turn");
+        assertTrue(Math.abs(second.writtenNs - third.writtenNs) > 200 * MS, "one has waited for the other");
+    }
+
+    @Test
+    void shouldClaimNoTurnForASnapshotThatTheLeaderSkips()
+    {
+        List.of(first, second, third).forEach(machine -> machine.isPausing = true);
+        begin(0, 0, Long.MAX_VALUE);
+        offerEachMs(4000);
+        run(12_000);
+        assertTrue(0 == first.writtenNs && second.writtenNs > 0 && third.writtenNs > 0);
+
+        for (int ms = 0; ms < 1000; ms++)
+        {
+            run(1);
+            assertFalse(two.replica.raft().isOtherVoterOccupied(false));
+        }
     }
 
     @Test

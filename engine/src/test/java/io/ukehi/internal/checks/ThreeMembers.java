@@ -75,6 +75,8 @@ abstract class ThreeMembers
         boolean hasTakenPart;
         /** Whether all messages to the member are lost. */
         boolean isDeaf;
+        /** The member gets its messages only at multiples of this time. */
+        long deliveryNs = MS;
         SnapshotStore store;
 
         private Subscriber subscriber;
@@ -153,9 +155,9 @@ abstract class ThreeMembers
             try
             {
                 replica.onCycle(nowNs, nowNs);
-                for (byte[] message = inbox.poll(); null != message && hasTakenPart; message = inbox.poll())
+                if (0 == nowNs % deliveryNs)
                 {
-                    adapter.onMessage(new UnsafeBuffer(message), 0, message.length);
+                    deliver();
                 }
                 if (hasTakenPart && 0 == nowNs % (50 * MS))
                 {
@@ -174,6 +176,14 @@ abstract class ThreeMembers
             {
                 failure = ex;
                 stop();
+            }
+        }
+
+        private void deliver()
+        {
+            for (byte[] message = inbox.poll(); null != message && hasTakenPart; message = inbox.poll())
+            {
+                adapter.onMessage(new UnsafeBuffer(message), 0, message.length);
             }
         }
 

@@ -261,6 +261,7 @@ final class ReplicaSnapshots
         schedule.isAtOwnTime = policy.isByBytes() && checks.coverState();
         rates.isShortOfSpace = retention.isShortOfSpace();
         rates.onCycle(raft, applier.appliedBytes(), nowNs);
+        turns.onCycle(raft, nowNs);
     }
 
     private void measureState()
@@ -269,10 +270,10 @@ final class ReplicaSnapshots
         schedule.stateLength = Math.max(schedule.stateSize, null == store.newest() ? 0 : lastLength());
     }
 
-    /** Whether this member writes a snapshot that is worth a turn. */
+    /** Whether this member claims a turn, or writes a snapshot that is worth one. */
     boolean isInTurn(final Raft raft)
     {
-        return null != frozen && hasTurn && turns.isNeeded(raft, frozenLength);
+        return turns.isClaimed() || null != frozen && hasTurn && turns.isNeeded(raft, frozenLength);
     }
 
     /**
@@ -311,23 +312,28 @@ final class ReplicaSnapshots
             !applier.decider().isBeginning() &&
             schedule.isDue(applier.appliedIndex(), applier.appliedClusterTimeNs(), applier.appliedBytes(),
                 store.newest(), nowNs) &&
-            !isPostponed(raft, nowNs) && !isSpared(raft, nowNs));
+            mayBegin(raft, nowNs));
     }
 
     /** A member catches up first. If it needs no common index, it also waits for its turn before it freezes. */
-    private boolean isPostponed(final Raft raft, final long nowNs)
+    private boolean mayBegin(final Raft raft, final long nowNs)
     {
-        if (!policy.isByBytes() || isPressing() || schedule.isAtSetLimit(applier.appliedBytes(), nowNs))
+        final long bytes = applier.appliedBytes();
+        if (!policy.isByBytes() || isPressing() || schedule.isAtSetLimit(bytes, nowNs))
         {
-            return false;
+            return !isSpared(raft, nowNs);
         }
         if (!catchUp.isUpToDate())
         {
-            return !schedule.hasWaited(SnapshotSchedule.MAX_INTERVALS, applier.appliedBytes());
+            return schedule.hasWaited(SnapshotSchedule.MAX_INTERVALS, bytes) && !isSpared(raft, nowNs);
         }
-        final long bytes = applier.appliedBytes();
-        return schedule.isAtOwnTime && !schedule.hasWaited(TURN_INTERVALS, bytes) &&
-            !turns.isOwn(raft, schedule.stateLength, !schedule.hasWaited(ABSENCE_INTERVALS, bytes), nowNs);
+        if (!schedule.isAtOwnTime || schedule.hasWaited(TURN_INTERVALS, bytes))
+        {
+            return !isSpared(raft, nowNs);
+        }
+        // A snapshot that the leader skips stays due, so a claim for it would keep the others waiting.
+        return turns.isFree(raft, schedule.stateLength, !schedule.hasWaited(ABSENCE_INTERVALS, bytes), nowNs) &&
+            !isSpared(raft, nowNs) && turns.claim(raft, schedule.stateLength, nowNs);
     }
 
     /** Whether somebody waits for a snapshot, or the disk needs one now. Catching up fills it quickly. */
@@ -499,7 +505,8 @@ final class ReplicaSnapshots
         {
             return policy.sliceLength();
         }
-        if (!hasTurn && (isPressing() || turns.isOwn(raft, frozenLength, false, nowNs) ||
+        if (!hasTurn && (isPressing() ||
+            turns.isFree(raft, frozenLength, false, nowNs) && turns.claim(raft, frozenLength, nowNs) ||
             schedule.isAtSetLimit(applier.appliedBytes(), nowNs) ||
             applier.appliedBytes() - begunBytes >= Math.max(frozenLength, policy.minLogBytes())))
         {

@@ -6,8 +6,13 @@ import io.ukehi.internal.consensus.Raft;
  * Lets the members write long snapshots one after the other, so that a majority has its disks free for the log.
  * <p>
  * A member tells the others that it is <b>occupied</b> while it writes a snapshot or catches up. One whose snapshot is
- * due waits until no other voter is occupied, and then for a moment that depends on its rank, so that two do not begin
- * at once. The leader comes last. Turns only spare the clients: if a message is lost, two members write together.
+ * due waits until no other voter is occupied, and then for one moment for each voter of a lower rank. The leader comes
+ * last.
+ * <p>
+ * Snapshots become due at any time, so two members can still find the turn free together. Therefore a member first
+ * <b>claims</b> the turn: it says that it is occupied, and begins only a moment later, which is longer than a message
+ * takes. If it hears meanwhile that another voter is occupied, it withdraws. If both withdraw, they wait from the same
+ * time on, and their ranks decide. Turns only spare the clients: if a message is lost, two members write together.
  * <p>
  * For a while, a member also waits for an absent voter, because the cluster has one member less to spare, and that one
  * will have to catch up. A frozen state does not wait for it, since it takes more and more memory.
@@ -22,6 +27,10 @@ final class SnapshotTurns
     private boolean isWaiting;
     private long waitingSinceNs;
     private long freeSinceNs;
+    private boolean isClaimed;
+    private long claimedNs;
+    private long renewedNs;
+    private long lastCycleNs;
 
     SnapshotTurns(final SnapshotPolicy policy, final int memberId)
     {
@@ -29,12 +38,20 @@ final class SnapshotTurns
         this.memberId = memberId;
     }
 
+    /** Drops a claim that the member no longer renews. A sleep between two cycles does not count against it. */
+    void onCycle(final Raft raft, final long nowNs)
+    {
+        isClaimed &= lastCycleNs - renewedNs <= momentNs(raft);
+        lastCycleNs = nowNs;
+    }
+
     /**
-     * Whether this member may begin to write a snapshot of about this length. Called in each cycle of the wait.
+     * Whether this member may claim the turn for a snapshot of about this length, or keep its claim. Called in each
+     * cycle of the wait.
      *
      * @param isAbsenceCounted whether it also waits for absent voters.
      */
-    boolean isOwn(final Raft raft, final long length, final boolean isAbsenceCounted, final long nowNs)
+    boolean isFree(final Raft raft, final long length, final boolean isAbsenceCounted, final long nowNs)
     {
         if (!isNeeded(raft, length))
         {
@@ -46,14 +63,36 @@ final class SnapshotTurns
         isWaiting = true;
         // A member that never catches up must not keep the others from their snapshots.
         final int rank = rank(raft);
-        return !isTaken && nowNs - freeSinceNs >= rank * momentNs(raft) ||
+        final boolean isFree = !isTaken && nowNs - freeSinceNs >= rank * momentNs(raft) ||
             nowNs - waitingSinceNs - MIN_PATIENCE_NS > (raft.configuration().voters().length + rank) * timeNs(length);
+        isClaimed &= isFree;
+        return isFree;
     }
 
-    /** A snapshot needs no turn if it is written before the others would hear of it. */
+    /** Claims a turn that {@linkplain #isFree is free}, or renews the claim. Returns whether the member may begin. */
+    boolean claim(final Raft raft, final long length, final long nowNs)
+    {
+        if (!isNeeded(raft, length) || 1 == raft.configuration().members().length)
+        {
+            return true;
+        }
+        claimedNs = isClaimed ? claimedNs : nowNs;
+        renewedNs = nowNs;
+        isClaimed = true;
+        // The moment counts from now, and the next cycle may come only after a sleep.
+        raft.occupied(true);
+        return nowNs - claimedNs >= momentNs(raft);
+    }
+
+    boolean isClaimed()
+    {
+        return isClaimed;
+    }
+
+    /** A snapshot needs no turn if it is written before the members could agree on one. */
     boolean isNeeded(final Raft raft, final long length)
     {
-        return timeNs(length) >= momentNs(raft);
+        return timeNs(length) >= 2 * momentNs(raft);
     }
 
     private double timeNs(final long length)
@@ -61,15 +100,17 @@ final class SnapshotTurns
         return SECOND_NS * length / Math.min(policy.leastBytesPerSecond(), policy.bytesPerSecond());
     }
 
+    /** Longer than a round trip between voters, because the timeout includes four of them. */
     private static long momentNs(final Raft raft)
     {
-        return raft.longestTimeoutNs() / 2;
+        return raft.longestTimeoutNs() / 4;
     }
 
     /** The wait is over. */
     void end()
     {
         isWaiting = false;
+        isClaimed = false;
     }
 
     /** Number of voters that write before this member. */
