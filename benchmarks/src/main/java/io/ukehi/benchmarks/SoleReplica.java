@@ -9,6 +9,7 @@ import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.SegmentedLog;
 import io.ukehi.internal.raft.DoubtStore;
 import io.ukehi.internal.raft.PeerSender;
+import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.replica.ReplicaLimits;
 import io.ukehi.internal.replica.ReplicaListener;
@@ -100,8 +101,17 @@ final class SoleReplica implements ReplicaListener
     long open(final long clientId)
     {
         openedSessionId = 0;
-        replica.gate().open(clientId);
+        // A new leader takes no entry until it has raised the state machine version.
+        for (int i = 0; i < CYCLES_LIMIT && Refusal.BACK_PRESSURED.is(replica.gate().open(clientId)); i++)
+        {
+            nowNs += 1_000_000;
+            cycle();
+        }
         settle();
+        if (0 == openedSessionId)
+        {
+            throw new IllegalStateException("no session for client " + clientId);
+        }
         return openedSessionId;
     }
 
