@@ -9,7 +9,6 @@ import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.SegmentedLog;
 import io.ukehi.internal.raft.DoubtStore;
 import io.ukehi.internal.raft.PeerSender;
-import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.replica.ReplicaLimits;
 import io.ukehi.internal.replica.ReplicaListener;
@@ -95,18 +94,16 @@ final class SoleReplica implements ReplicaListener
             nowNs += 1_000_000;
             cycle();
         }
+        // A new leader takes no entry until it has raised the state machine version, in its next cycle.
+        cycle();
+        settle();
     }
 
     /** Opens a client's session, and returns its id. */
     long open(final long clientId)
     {
         openedSessionId = 0;
-        // A new leader takes no entry until it has raised the state machine version.
-        for (int i = 0; i < CYCLES_LIMIT && Refusal.BACK_PRESSURED.is(replica.gate().open(clientId)); i++)
-        {
-            nowNs += 1_000_000;
-            cycle();
-        }
+        replica.gate().open(clientId);
         settle();
         if (0 == openedSessionId)
         {
