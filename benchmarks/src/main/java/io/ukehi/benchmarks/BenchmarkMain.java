@@ -2,19 +2,13 @@ package io.ukehi.benchmarks;
 
 import io.ukehi.benchmarks.cluster.ClusterBenchmark;
 import java.util.Arrays;
-import org.openjdk.jmh.runner.Runner;
-import org.openjdk.jmh.runner.options.CommandLineOptions;
-import org.openjdk.jmh.runner.options.OptionsBuilder;
 
 /**
- * Runs the cluster benchmark if the first argument is {@code cluster}, a short comparison with stored ratios if it is
- * {@code check}, {@link TableSnapshotCycles} if it is {@code tables}, else JMH with its own options. JMH's forks get
- * the flag that Agrona needs, which a manifest gives to the first JVM only.
+ * The entry point of {@code java -jar benchmarks.jar}. It runs the cluster benchmark if the first argument is {@code
+ * cluster}, {@link TableSnapshotCycles} if it is {@code tables}, and otherwise {@link JmhMain}.
  */
 public final class BenchmarkMain
 {
-    static final String OPENS = "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED";
-
     private BenchmarkMain()
     {
     }
@@ -31,21 +25,6 @@ public final class BenchmarkMain
             TableSnapshotCycles.measure(Arrays.copyOfRange(args, 1, args.length));
             return;
         }
-        if (args.length > 0 && "check".equals(args[0]))
-        {
-            JmhCheck.main(Arrays.copyOfRange(args, 1, args.length));
-            return;
-        }
-        final CommandLineOptions options = new CommandLineOptions(args);
-        if (options.shouldHelp() || options.shouldList() || options.shouldListWithParams() ||
-            options.shouldListProfilers() || options.shouldListResultFormats())
-        {
-            org.openjdk.jmh.Main.main(args);
-            return;
-        }
-        new Runner(new OptionsBuilder()
-            .parent(options)
-            .jvmArgsPrepend(OPENS)
-            .build()).run();
+        JmhMain.main(args);
     }
 }

@@ -25,7 +25,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code benchmarks.jar check}: a short run of the most important benchmarks. It fails if one has become clearly
+ * {@code ukehi bench jmh check}: a short run of the most important benchmarks. It fails if one has become clearly
  * slower, relative to the reference loop in the same run, or if one allocates that must not.
  * <p>
  * It runs many short iterations of each benchmark and takes the best. Other work on the machine can only make an
@@ -162,7 +162,7 @@ final class JmhCheck implements Callable<Integer>
     {
         final ChainedOptionsBuilder options = new OptionsBuilder()
             .include("\\." + subject.benchmark().replace(".", "\\.") + "$")
-            .jvmArgsPrepend(BenchmarkMain.OPENS)
+            .jvmArgsPrepend(JmhMain.OPENS)
             .forks(1)
             .warmupIterations(Math.max(1, iterations / 2))
             .warmupTime(TimeValue.milliseconds(iterationMs))

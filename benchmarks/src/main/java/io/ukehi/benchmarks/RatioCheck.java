@@ -133,7 +133,7 @@ final class RatioCheck
     void printBaseline(final PrintStream out)
     {
         out.println("# Ratio of a benchmark's nanoseconds to those of the reference loop in the same run, and how");
-        out.println("# many times that is too much. Printed by: java -jar benchmarks.jar check --print-baseline");
+        out.println("# many times that is too much. Printed by: ukehi bench jmh check --print-baseline");
         for (final Score score : scores)
         {
             out.printf(Locale.ROOT, "%s=%.4g %.4g%n", score.name(), ratio(score), tolerance(score.name()));

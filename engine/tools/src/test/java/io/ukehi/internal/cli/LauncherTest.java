@@ -203,6 +203,23 @@ class LauncherTest
         assertTrue(Files.readString(output).contains("needs the source tree"), Files.readString(output));
     }
 
+    /** JMH's forks would inherit a heap that is meant for the benchmarks of clusters. */
+    @Test
+    void shouldFindAJdkForJmhAndSetNoHeap() throws Exception
+    {
+        final Path java = Files.createDirectories(tree.resolve("jdk/bin")).resolve("java");
+        Files.writeString(java, "#!/bin/sh\nprintf '%s|' \"$@\"\n");
+        assertTrue(java.toFile().setExecutable(true));
+        Files.writeString(tree.resolve("jdk/release"), "JAVA_VERSION=\"21\"\n");
+        final Map<String, String> environment =
+            Map.of("UKEHI_NO_BUILD", "1", "PATH", java.getParent() + ":/usr/bin:/bin");
+
+        assertEquals(0, launch(environment, "bench", "jmh", ".*", "-jvmArgs", "-Da -Db").waitFor());
+        final String arguments = Files.readString(output);
+        assertTrue(arguments.endsWith("benchmarks.jar|io.ukehi.benchmarks.JmhMain|.*|-jvmArgs|-Da -Db|"), arguments);
+        assertFalse(arguments.contains("-Xmx"), arguments);
+    }
+
     /** They come last, so that a jar with another Aeron in it does not replace the launcher's. */
     @ParameterizedTest
     @CsvSource({
