@@ -15,7 +15,7 @@ record ModelledStorage(Storage files, ModelledDisk disk) implements Storage
     @Override
     public StorageFile create(final String name, final int length, final Mapping mapping)
     {
-        return new ModelledFile(files.create(name, length, mapping), disk, Mapping.STAGED_UNSYNCED != mapping);
+        return new ModelledFile(files.create(name, length, mapping), disk, !mapping.isUnsynced());
     }
 
     @Override

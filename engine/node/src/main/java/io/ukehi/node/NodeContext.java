@@ -20,6 +20,7 @@ import io.ukehi.internal.storage.StorageAccess;
 import io.ukehi.internal.transport.AeronPeersContext;
 import io.ukehi.log.CorruptionPolicy;
 import io.ukehi.log.Durability;
+import io.ukehi.log.WriteMode;
 import io.ukehi.statemachine.StateMachine;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -704,6 +705,20 @@ public final class NodeContext
     public Durability durability()
     {
         return settings.get(DURABILITY);
+    }
+
+    public static final String WRITE_MODE_PROP_NAME = "ukehi.write.mode";
+    static final Setting<WriteMode> WRITE_MODE = ALL.choice(WRITE_MODE_PROP_NAME, WriteMode.AUTO);
+
+    /** Whether the log writes through a shared mapping or with system calls. Any start may change it. */
+    public NodeContext writeMode(final WriteMode value)
+    {
+        return set(WRITE_MODE, value);
+    }
+
+    public WriteMode writeMode()
+    {
+        return settings.get(WRITE_MODE);
     }
 
     public static final String FORCE_PAUSE_PROP_NAME = "ukehi.force.pause";

@@ -28,6 +28,7 @@ public final class LogConfig
     int allocationSliceLength = 512 * 1024;
     int pageLength = StorageFile.PAGE_LENGTH;
     Durability durability = Durability.BATCH;
+    boolean isMapped;
     long scrubBytesPerSecond = SCRUB_BYTES_PER_SECOND_DEFAULT;
     CorruptionPolicy corruptionPolicy = CorruptionPolicy.REFUSE_START;
     boolean hasPeers = true;
@@ -80,6 +81,13 @@ public final class LogConfig
     public LogConfig durability(final Durability level)
     {
         durability = level;
+        return this;
+    }
+
+    /** Whether frames are written through a shared mapping of their segment, and not with system calls. */
+    public LogConfig isMapped(final boolean value)
+    {
+        isMapped = value;
         return this;
     }
 
@@ -151,7 +159,11 @@ public final class LogConfig
 
     Storage.Mapping writableMapping()
     {
-        return Durability.ASYNC == durability ? Storage.Mapping.STAGED_UNSYNCED : Storage.Mapping.STAGED;
+        if (Durability.ASYNC == durability)
+        {
+            return isMapped ? Storage.Mapping.SHARED_UNSYNCED : Storage.Mapping.STAGED_UNSYNCED;
+        }
+        return isMapped ? Storage.Mapping.SHARED : Storage.Mapping.STAGED;
     }
 
     /** The flags that every durable mark has at this level. */

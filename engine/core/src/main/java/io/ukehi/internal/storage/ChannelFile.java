@@ -19,6 +19,8 @@ abstract class ChannelFile implements StorageFile
     final FileChannel channel;
     /** Empty until a subclass wraps its memory, and again when that is freed. */
     final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
+    /** Null if all writes are system calls. */
+    SharedMapping shared;
     boolean isClosed;
 
     ChannelFile(final Path path, final FileChannel channel)
@@ -93,6 +95,10 @@ abstract class ChannelFile implements StorageFile
     {
         try
         {
+            if (null != shared)
+            {
+                shared.beforeFsync();
+            }
             channel.force(false);
         }
         catch (final IOException ex)
@@ -108,7 +114,8 @@ abstract class ChannelFile implements StorageFile
         if (!isClosed)
         {
             isClosed = true;
-            CloseHelper.quietClose(channel);
+            CloseHelper.quietCloseAll(shared, channel);
+            shared = null;
             free();
         }
     }

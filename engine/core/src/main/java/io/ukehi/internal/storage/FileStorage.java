@@ -32,6 +32,9 @@ public final class FileStorage implements Storage
     private static final String DENIED = "permission denied. Run this as the member's user, and give that user the " +
         "data directory with all its files (chown -R)";
 
+    /** These file systems reserve the room for a page before they let a store change it. */
+    private static final Set<String> FIT_FOR_MAPPING = Set.of("ext4", "xfs", "tmpfs");
+
     private final Path directory;
     private final File directoryFile;
     private final FileChannel directoryChannel;
@@ -133,6 +136,23 @@ public final class FileStorage implements Storage
         return lock;
     }
 
+    /**
+     * Whether a directory's file system is known to suit {@link Mapping#isShared() shared mappings}. Others may accept
+     * a store for which they have no room, and lose it later.
+     */
+    public static boolean isFitForMapping(final Path directory)
+    {
+        try
+        {
+            return FIT_FOR_MAPPING.contains(Files.getFileStore(directory).type());
+        }
+        catch (final IOException ignore)
+        {
+            // In a chroot the JVM does not find where the file system is mounted.
+            return false;
+        }
+    }
+
     @Override
     public String[] list()
     {
@@ -174,7 +194,7 @@ public final class FileStorage implements Storage
         try
         {
             return Mapping.PRIVATE == mapping ? MappedFile.create(path, length) :
-                StagedFile.create(path, length, Mapping.STAGED == mapping, staging);
+                StagedFile.create(path, length, mapping, staging);
         }
         catch (final FileAlreadyExistsException ex)
         {
@@ -231,7 +251,7 @@ public final class FileStorage implements Storage
         final Path path = directory.resolve(to);
         try
         {
-            return StagedFile.recycle(path, length, Mapping.STAGED == mapping, staging);
+            return StagedFile.recycle(path, length, mapping, staging);
         }
         catch (final IOException ex)
         {

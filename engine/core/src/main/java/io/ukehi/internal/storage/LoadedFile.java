@@ -17,10 +17,10 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * An existing file, read by system calls into the process's own memory.
  * <p>
- * It is never mapped. An access to a mapped page that the disk cannot read, or that is no longer part of the file,
- * kills the process, and kills it again at the next start. A system call reports the error instead. Bytes that cannot
- * be read are {@link #UNREADABLE}, which is not zero and which no checksum accepts. So they are treated and repaired
- * like wrong bytes.
+ * It is never read through a mapping. A checksum of a mapped page that the disk cannot read, or that is no longer part
+ * of the file, kills the process, and kills it again at the next start. A system call reports the error instead. Bytes
+ * that cannot be read are {@link #UNREADABLE}, which is not zero and which no checksum accepts. So they are treated and
+ * repaired like wrong bytes.
  * <p>
  * Large files are loaded into {@link StagingMemory}, which does not count towards the JVM's limit of direct memory.
  */
@@ -65,13 +65,22 @@ final class LoadedFile extends ChannelFile
         final FileChannel channel = isWritable ?
             FileChannels.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE) :
             FileChannels.open(path, StandardOpenOption.READ);
-        final long length = channel.size();
-        if (length > Integer.MAX_VALUE)
+        try
+        {
+            final long length = channel.size();
+            if (length > Integer.MAX_VALUE)
+            {
+                throw new IOException("longer than any file of a log: " + length + " bytes");
+            }
+            final LoadedFile file = new LoadedFile(path, channel, isWritable, (int)length, pool);
+            file.shared = mapping.isShared() ? new SharedMapping(channel, (int)length) : null;
+            return file;
+        }
+        catch (final Throwable thrown)
         {
             CloseHelper.quietClose(channel);
-            throw new IOException("longer than any file of a log: " + length + " bytes");
+            throw thrown;
         }
-        return new LoadedFile(path, channel, isWritable, (int)length, pool);
     }
 
     @Override
@@ -227,7 +236,11 @@ final class LoadedFile extends ChannelFile
         final int end = offset + writeLength;
         final int from = unreadablePages.get(offset / PAGE_LENGTH) ? offset - offset % PAGE_LENGTH : offset;
         final int to = unreadablePages.get(end / PAGE_LENGTH) ? Math.min(length, BitUtil.align(end, PAGE_LENGTH)) : end;
-        write(view.limit(to).position(from), from);
+        // A start writes a mark while a torn tail is still there, so no crash may leave half of that mark.
+        if (null == shared || from < PAGE_LENGTH || !shared.store(buffer, from, to - from))
+        {
+            write(view.limit(to).position(from), from);
+        }
         // Later writes must keep to their range, because the file may have bytes there that the buffer has not.
         unreadablePages.clear(from / PAGE_LENGTH, Math.ceilDiv(to, PAGE_LENGTH));
     }

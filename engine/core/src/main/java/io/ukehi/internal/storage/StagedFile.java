@@ -4,16 +4,14 @@ import io.ukehi.internal.assertion.Invariant;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileChannel.MapMode;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.agrona.BitUtil;
-import org.agrona.BufferUtil;
 import org.agrona.CloseHelper;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The file of the active segment. Its content is built in {@link StagingMemory} and written with system calls.
+ * The file of the active segment. Its content is built in {@link StagingMemory}, and written with system calls or
+ * through a {@link SharedMapping}.
  * <p>
  * A new file that will be fsynced while it is written is allocated by writes of one page each. The page cache tracks
  * changes in units as large as the write that created them, and an fsync writes whole units. A file that is not fsynced
@@ -23,8 +21,10 @@ import org.agrona.concurrent.UnsafeBuffer;
  * overwrite them. When a write reaches a page for the first time and does not fill it, the rest of the page is written
  * as zeros, so that the kernel need not read the page first.
  * <p>
- * If nothing is fsynced, the marks, which change with each batch, are stored into a shared mapping of the first page.
- * That needs no system call. With fsyncs it would cause a page fault after each fsync.
+ * A store into a mapping can be interrupted at any byte. Recovery expects that of frames, but takes half a header or
+ * half a trailer for damage. So these are always written with system calls, and so are the marks of an fsynced file. If
+ * nothing is fsynced, the marks are always stored into a mapping: each follows its batch, so that half a mark is never
+ * found together with a torn tail.
  */
 final class StagedFile extends ChannelFile
 {
@@ -32,8 +32,7 @@ final class StagedFile extends ChannelFile
     private final StagingMemory memory;
     /** For writing, which moves position and limit. */
     private final ByteBuffer view;
-    /** The first page in the page cache; null if the file is fsynced while it is written. */
-    private final UnsafeBuffer firstPage;
+    private final Storage.Mapping mapping;
     /** Number of zeros for one write; 0 if the file is not cleared. */
     private final int writeLength;
     private int allocatedTo;
@@ -45,7 +44,7 @@ final class StagedFile extends ChannelFile
         final FileChannel channel,
         final StagingPool pool,
         final StagingMemory memory,
-        final UnsafeBuffer firstPage,
+        final Storage.Mapping mapping,
         final int writeLength)
     {
         super(path, channel);
@@ -54,43 +53,48 @@ final class StagedFile extends ChannelFile
         this.memory = memory;
         memory.wrap(buffer);
         this.view = memory.view();
-        this.firstPage = firstPage;
+        this.mapping = mapping;
         this.reachedTo = 0 == writeLength ? PAGE_LENGTH : buffer.capacity();
     }
 
     static StagedFile create(
-        final Path path, final int length, final boolean isSynced, final StagingPool pool) throws IOException
+        final Path path, final int length, final Storage.Mapping mapping, final StagingPool pool) throws IOException
     {
         return stage(path, FileChannels.open(
             path, StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE),
-            length, isSynced, isSynced ? PAGE_LENGTH : MAX_ZEROS, pool);
+            length, mapping, mapping.isUnsynced() ? MAX_ZEROS : PAGE_LENGTH, pool);
     }
 
     /** Opens an old file whose header is zeros. None of it counts as allocated. */
     static StagedFile recycle(
-        final Path path, final int length, final boolean isSynced, final StagingPool pool) throws IOException
+        final Path path, final int length, final Storage.Mapping mapping, final StagingPool pool) throws IOException
     {
         return stage(path, FileChannels.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE),
-            length, isSynced, isSynced ? 0 : MAX_ZEROS, pool);
+            length, mapping, mapping.isUnsynced() ? MAX_ZEROS : 0, pool);
     }
 
     private static StagedFile stage(
         final Path path,
         final FileChannel channel,
         final int length,
-        final boolean isSynced,
+        final Storage.Mapping mapping,
         final int writeLength,
         final StagingPool pool) throws IOException
     {
+        SharedMapping shared = null;
         try
         {
-            final UnsafeBuffer firstPage =
-                isSynced ? null : new UnsafeBuffer(channel.map(MapMode.READ_WRITE, 0, PAGE_LENGTH));
-            return new StagedFile(path, channel, pool, pool.take(length), firstPage, writeLength);
+            if (mapping.isShared() || mapping.isUnsynced())
+            {
+                shared = new SharedMapping(channel, mapping.isShared() ? length : PAGE_LENGTH);
+            }
+            final StagedFile file = new StagedFile(path, channel, pool, pool.take(length), mapping, writeLength);
+            file.shared = shared;
+            return file;
         }
         catch (final Throwable thrown)
         {
-            CloseHelper.quietClose(channel);
+            CloseHelper.quietCloseAll(shared, channel);
             throw thrown;
         }
     }
@@ -104,20 +108,20 @@ final class StagedFile extends ChannelFile
             if (0 != writeLength)
             {
                 writeZeros(allocatedTo, end, writeLength);
-                if (isSynced())
+                if (!mapping.isUnsynced())
                 {
                     fsync();
                 }
             }
             memory.clear(allocatedTo, end);
+            if (Storage.Mapping.SHARED_UNSYNCED == mapping)
+            {
+                // In an fsynced file this would be in vain, because each fsync protects the written pages again.
+                shared.touch(buffer, allocatedTo, end);
+            }
             allocatedTo = end;
         }
         return length() - allocatedTo;
-    }
-
-    private boolean isSynced()
-    {
-        return null == firstPage;
     }
 
     @Override
@@ -125,13 +129,11 @@ final class StagedFile extends ChannelFile
     {
         Invariant.check(offset >= 0 && length >= 0 && offset + length <= allocatedTo,
             "what is written is allocated", offset, length);
-        if (!isSynced() && SECTOR_LENGTH == length && offset + length <= PAGE_LENGTH)
+        reach(offset + length);
+        final boolean isMapped = offset >= PAGE_LENGTH ? mapping.isShared() :
+            mapping.isUnsynced() && SECTOR_LENGTH == length && offset + length <= PAGE_LENGTH;
+        if (!isMapped || !shared.store(buffer, offset, length))
         {
-            firstPage.putBytes(offset, buffer, offset, length);
-        }
-        else
-        {
-            reach(offset + length);
             write(view.limit(offset + length).position(offset), offset);
         }
     }
@@ -169,11 +171,6 @@ final class StagedFile extends ChannelFile
     void free()
     {
         buffer.wrap(0, 0);
-        if (!isSynced())
-        {
-            BufferUtil.free(firstPage.byteBuffer());
-            firstPage.wrap(0, 0);
-        }
         pool.give(memory);
     }
 }

@@ -41,8 +41,27 @@ public interface Storage extends AutoCloseable
         /** As {@link #STAGED}, but the file is not fsynced before it is full. Allocation makes nothing durable. */
         STAGED_UNSYNCED,
 
+        /**
+         * As {@link #STAGED}, but a write after the first page is a copy into a shared mapping of the file. A crash may
+         * leave any part of such a write, even of a sector.
+         */
+        SHARED,
+
+        /** As {@link #STAGED_UNSYNCED}, with the writes of {@link #SHARED}. */
+        SHARED_UNSYNCED,
+
         /** No stores are allowed. */
-        READ_ONLY
+        READ_ONLY;
+
+        public boolean isShared()
+        {
+            return SHARED == this || SHARED_UNSYNCED == this;
+        }
+
+        public boolean isUnsynced()
+        {
+            return STAGED_UNSYNCED == this || SHARED_UNSYNCED == this;
+        }
     }
 
     /** Names of all files, sorted. Allocates. */
@@ -93,7 +112,7 @@ public interface Storage extends AutoCloseable
     /**
      * Turns an old file into a new one, for use like a created file. It keeps its room on the disk and its pages in
      * memory, which cost more than writing to them. Its {@link StorageFile#buffer()} has zeros where it was allocated.
-     * The file itself keeps its old bytes until they are overwritten. With {@link Mapping#STAGED_UNSYNCED} allocation
+     * The file itself keeps its old bytes until they are overwritten. If {@link Mapping#isUnsynced()}, allocation
      * overwrites them with zeros.
      * <p>
      * What survives a power cut: the file, under the old name or the new one. Its first {@link StorageFile#PAGE_LENGTH}
@@ -103,7 +122,7 @@ public interface Storage extends AutoCloseable
      * @param from    name of the file, which no reader uses any more.
      * @param to      its new name, which no file has; durable after {@link #fsyncDirectory()}.
      * @param length  of the file, which does not change.
-     * @param mapping of the result: {@link Mapping#STAGED} or {@link Mapping#STAGED_UNSYNCED}.
+     * @param mapping of the result; neither {@link Mapping#PRIVATE} nor {@link Mapping#READ_ONLY}.
      * @return the file.
      * @throws StorageFullException if the file system does not write in place, and has no room. The file keeps its old
      *                              name, and its content is useless.

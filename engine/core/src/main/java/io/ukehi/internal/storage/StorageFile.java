@@ -71,8 +71,8 @@ public interface StorageFile extends AutoCloseable
 
     /**
      * Allocates the next part of a created file on the disk and touches its pages, so that no later store finds the
-     * disk full or waits for a page. The caller can do other work between the parts. Durable on return, except with
-     * {@link Storage.Mapping#STAGED_UNSYNCED}. For a recycled file see {@link Storage#recycle}.
+     * disk full or waits for a page. The caller can do other work between the parts. Durable on return, unless
+     * {@link Storage.Mapping#isUnsynced()}. For a recycled file see {@link Storage#recycle}.
      *
      * @param maxBytes limit for this part, 1 or more.
      * @return bytes still to be allocated, 0 when the file is complete.

@@ -58,7 +58,7 @@ class StagedFileTest
     }
 
     @ParameterizedTest
-    @EnumSource(value = Storage.Mapping.class, names = {"STAGED", "STAGED_UNSYNCED"})
+    @EnumSource(value = Storage.Mapping.class, names = {"STAGED", "STAGED_UNSYNCED", "SHARED", "SHARED_UNSYNCED"})
     void shouldPutIntoTheFileWhatIsWrittenAndNothingElse(final Storage.Mapping mapping) throws IOException
     {
         final byte[] expected = new byte[LENGTH];
@@ -84,7 +84,7 @@ class StagedFileTest
     }
 
     @ParameterizedTest
-    @EnumSource(value = Storage.Mapping.class, names = {"STAGED", "STAGED_UNSYNCED"})
+    @EnumSource(value = Storage.Mapping.class, names = {"STAGED", "STAGED_UNSYNCED", "SHARED", "SHARED_UNSYNCED"})
     void shouldBeginWithZerosInMemoryThatHeldAnotherFile(final Storage.Mapping mapping) throws IOException
     {
         final StorageFile first = storage.create("a", LENGTH, mapping);

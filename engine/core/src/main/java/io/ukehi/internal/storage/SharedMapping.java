@@ -1,0 +1,130 @@
+package io.ukehi.internal.storage;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.invoke.VarHandle;
+import java.nio.MappedByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileChannel.MapMode;
+import org.agrona.BufferUtil;
+import org.agrona.SystemUtil;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * A file's pages in the page cache, mapped so that a write needs no system call.
+ * <p>
+ * An access to such a page raises SIGBUS if the disk is full or fails, or if the file has become shorter. The JVM then
+ * skips the access, and throws an {@link InternalError} at some later time. If the access is part of a checksum, the
+ * JVM crashes instead. So no other class sees the mapping. Frames are built and read in the process's own memory, and
+ * {@link #store} is the only place where such a fault can happen.
+ * <p>
+ * One thread at a time.
+ */
+final class SharedMapping implements AutoCloseable
+{
+    /**
+     * A store into a page that is dirty already succeeds even if the file system has shut down. So after this many
+     * stores the caller has to make a system call, which reports that.
+     */
+    static final int MAX_STORES_IN_A_ROW = 128;
+
+    private static final boolean IS_LINUX = SystemUtil.isLinux();
+
+    private final MappedByteBuffer mapped;
+    private final UnsafeBuffer pages;
+    private int storeCount;
+
+    /** Maps the beginning of a file. A shorter file grows to this length, but takes no room for it. */
+    SharedMapping(final FileChannel channel, final int length) throws IOException
+    {
+        mapped = channel.map(MapMode.READ_WRITE, 0, length);
+        pages = new UnsafeBuffer(mapped);
+    }
+
+    /**
+     * Copies a range of a buffer to the same offset in the file. If the process dies meanwhile, any part of the range
+     * may be in the file, even a part of a sector.
+     *
+     * @return false if the caller must write the range with a system call. That call either succeeds, or tells what is
+     * wrong with the disk.
+     */
+    boolean store(final UnsafeBuffer source, final int offset, final int length)
+    {
+        if (storeCount++ == MAX_STORES_IN_A_ROW)
+        {
+            storeCount = 0;
+            return false;
+        }
+        return tryCopy(source, offset, length);
+    }
+
+    /** Takes the page faults of a range now, so that later stores take none. The source has the file's bytes. */
+    void touch(final UnsafeBuffer source, final int from, final int to)
+    {
+        int at = from;
+        while (at < to && tryCopy(source, at, 1))
+        {
+            at += StorageFile.PAGE_LENGTH;
+        }
+    }
+
+    private boolean tryCopy(final UnsafeBuffer source, final int offset, final int length)
+    {
+        try
+        {
+            pages.putBytes(offset, source, offset, length);
+            // The comparison must read the pages, and a reader of the file must see frames before their mark.
+            VarHandle.fullFence();
+            // No specification says when the error arrives, so an acknowledgement relies on the comparison alone.
+            final boolean isCopied = isEqual(source, offset, offset + length);
+            // HotSpot throws a pending error when a native method returns, and this one is cheap.
+            Thread.holdsLock(this);
+            return isCopied;
+        }
+        catch (final InternalError fault)
+        {
+            return false;
+        }
+    }
+
+    /** A fault in {@link java.nio.ByteBuffer#mismatch} would crash the JVM. */
+    private boolean isEqual(final UnsafeBuffer source, final int from, final int to)
+    {
+        int at = from;
+        while (at <= to - Long.BYTES && pages.getLong(at) == source.getLong(at))
+        {
+            at += Long.BYTES;
+        }
+        while (at < to && pages.getByte(at) == source.getByte(at))
+        {
+            at++;
+        }
+        return at == to;
+    }
+
+    /**
+     * Lets the next fsync of the file cover the stores. On Linux it does so anyway, and an msync would flush the disk's
+     * cache a second time.
+     */
+    void beforeFsync() throws IOException
+    {
+        try
+        {
+            if (!IS_LINUX)
+            {
+                mapped.force();
+            }
+        }
+        catch (final UncheckedIOException ex)
+        {
+            throw ex.getCause();
+        }
+    }
+
+    @Override
+    public void close()
+    {
+        pages.wrap(0, 0);
+        BufferUtil.free(mapped);
+    }
+}
