@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -209,6 +210,29 @@ class SimDiskTest
         assertThrows(SimDisk.PowerCut.class, disk::list);
         assertThrows(SimDisk.PowerCut.class, () -> disk.open("a", Storage.Mapping.READ_ONLY));
         assertEquals(1, disk.afterPowerCut(new SplittableRandom(1)).list().length);
+    }
+
+    @ParameterizedTest
+    @EnumSource(value = Storage.Mapping.class, names = {"STAGED", "SHARED"})
+    void shouldTearASectorOnlyWhenItIsWrittenThroughAMapping(final Storage.Mapping mapping)
+    {
+        final StorageFile file = disk.create("a", 2 * LENGTH, mapping);
+        file.allocate(2 * LENGTH);
+        disk.fsyncDirectory();
+        file.buffer().setMemory(LENGTH, LENGTH, (byte)7);
+        file.write(LENGTH, LENGTH / 2);
+        assertEquals(mapping.isShared(),
+            IntStream.range(0, 20).anyMatch(i -> isTorn(disk.afterPowerCut(new SplittableRandom(i)))));
+
+        disk.faults(SimDiskFaults.powerCutAt(disk.operations()));
+        assertThrows(SimDisk.PowerCut.class, () -> file.write(LENGTH + LENGTH / 2, LENGTH / 2));
+        assertEquals(mapping.isShared(), isTorn(disk.afterKill()));
+    }
+
+    private static boolean isTorn(final SimDisk found)
+    {
+        final byte[] bytes = found.contents("a");
+        return IntStream.range(0, bytes.length).anyMatch(i -> bytes[i] != bytes[i - i % SimDisk.SECTOR_LENGTH]);
     }
 
     @Test

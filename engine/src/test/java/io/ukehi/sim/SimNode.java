@@ -109,14 +109,16 @@ final class SimNode implements RaftInvariants.Replica
         clock.worldTime(world.timeNs());
         startCount++;
         final SimDisk storage = disk.storage();
+        // Not from the node's stream, so that the choice changes no other choice of the seed.
+        final boolean isMapped = new SimRandom(world.seed()).split(13).split(id).split(startCount).nextBoolean();
         final MemberDirectory directory = MemberDirectory.open(
             storage, CLUSTER_ID, GROUP_ID, id, random.nextLong() | 1,
-            settings.logConfig(world.dialect().maxCommandLength(), bootId), clock);
+            settings.logConfig(world.dialect().maxCommandLength(), bootId).isMapped(isMapped), clock);
         wal = directory.log();
         recovery = wal.recovery();
         if (world.isTraced())
         {
-            world.say("node " + id + " recovers: " + recovery);
+            world.say("node " + id + (isMapped ? " maps its log and" : "") + " recovers: " + recovery);
         }
         hardState.attach(directory.hardState());
         doubt.attach(directory.doubt());

@@ -28,6 +28,10 @@ import java.util.random.RandomGenerator;
  * Both return a new disk and do not change this one, so a test can try many power cuts at one point. The dead process
  * keeps the old disk.
  * <p>
+ * A write to a {@link Mapping#isShared() shared mapping} is not atomic, not even within a sector. If the process dies
+ * at that operation, a part of it is in the page cache. The platter may also get a sector as it was in the middle of
+ * such a write.
+ * <p>
  * Faults come from {@link SimDiskFaults}, which is asked before every operation, and from {@link #flipBit} and
  * {@link #randomizeSector}. A failed fsync behaves like Linux: the pages count as clean from then on and a later fsync
  * of the same file succeeds without them. Deterministic: the same calls and the same random numbers give the same disk.
@@ -279,7 +283,7 @@ public final class SimDisk implements Storage
         final SimDiskFile file = new SimDiskFile(length);
         names.put(name, file);
         nameChanges.add(new NameChange(null, name, file));
-        return new SimDiskHandle(this, name, file, mapping);
+        return SimDiskHandle.created(this, name, file, mapping);
     }
 
     @Override

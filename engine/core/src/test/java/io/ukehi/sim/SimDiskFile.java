@@ -25,8 +25,13 @@ final class SimDiskFile
     /** Whether the length is durable. */
     private boolean isSynced;
 
-    private record Write(int offset, byte[] bytes)
+    /** @param isStore whether it went through a shared mapping, so that the disk may have seen a part of a sector. */
+    private record Write(int offset, byte[] bytes, boolean isStore)
     {
+        Write(final int offset, final byte[] bytes)
+        {
+            this(offset, bytes, false);
+        }
     }
 
     SimDiskFile(final int length)
@@ -121,15 +126,19 @@ final class SimDiskFile
                 };
             }
         }
+        // A stream of its own, so that the way of writing does not change what the caller draws next.
+        final SimRandom tearing = new SimRandom(Arrays.hashCode(touches));
         for (final Write write : pending)
         {
             for (int i = firstSector(write); i <= lastSector(write); i++)
             {
-                if (touches[i]-- > 0)
+                final int from = Math.max(i * SECTOR_LENGTH, write.offset);
+                final int length = Math.min((i + 1) * SECTOR_LENGTH, write.offset + write.bytes.length) - from;
+                final int left = touches[i]--;
+                if (left > 0 || (0 == left && write.isStore && temper > 1 && tearing.nextBoolean()))
                 {
-                    final int from = Math.max(i * SECTOR_LENGTH, write.offset);
-                    final int to = Math.min((i + 1) * SECTOR_LENGTH, write.offset + write.bytes.length);
-                    System.arraycopy(write.bytes, from - write.offset, target, from, to - from);
+                    System.arraycopy(
+                        write.bytes, from - write.offset, target, from, left > 0 ? length : tearing.nextInt(length));
                 }
             }
         }
@@ -153,12 +162,31 @@ final class SimDiskFile
     /** Puts a range of somebody's memory into the page cache; without a trace behind it if the write is lost. */
     void write(final byte[] source, final int offset, final int length, final boolean isLost)
     {
+        put(source, offset, length, isLost, false);
+    }
+
+    /** As {@link #write}, through a shared mapping. */
+    void store(final byte[] source, final int offset, final int length, final boolean isLost)
+    {
+        put(source, offset, length, isLost, true);
+    }
+
+    /** Stores the beginning or the end of a range, because a copy may run in either direction. */
+    void storePart(final byte[] source, final int offset, final int length, final RandomGenerator chance)
+    {
+        final int part = chance.nextInt(length + 1);
+        store(source, chance.nextBoolean() ? offset : offset + length - part, part, false);
+    }
+
+    private void put(
+        final byte[] source, final int offset, final int length, final boolean isLost, final boolean isStore)
+    {
         Invariant.check(offset >= 0 && offset + length <= allocated, "what is written is allocated", offset, length);
         if (0 == length)
         {
             return;
         }
-        final Write write = new Write(offset, Arrays.copyOfRange(source, offset, offset + length));
+        final Write write = new Write(offset, Arrays.copyOfRange(source, offset, offset + length), isStore);
         System.arraycopy(write.bytes, 0, cache, offset, length);
         if (!isLost)
         {
@@ -192,7 +220,7 @@ final class SimDiskFile
             if (length < write.bytes.length)
             {
                 later.add(new Write(
-                    write.offset + length, Arrays.copyOfRange(write.bytes, length, write.bytes.length)));
+                    write.offset + length, Arrays.copyOfRange(write.bytes, length, write.bytes.length), write.isStore));
             }
         }
         pending.clear();

@@ -20,6 +20,8 @@ final class SimDiskHandle implements StorageFile
     private int clearedTo;
     /** After it the file holds what it held in an earlier use. */
     private int reachedTo;
+    /** Whether it was created or recycled, and not opened. */
+    private boolean isFresh;
     private boolean isClosed;
 
     SimDiskHandle(final SimDisk disk, final String name, final SimDiskFile file, final Storage.Mapping mapping)
@@ -34,13 +36,21 @@ final class SimDiskHandle implements StorageFile
         this.reachedTo = memory.length;
     }
 
+    static SimDiskHandle created(
+        final SimDisk disk, final String name, final SimDiskFile file, final Storage.Mapping mapping)
+    {
+        final SimDiskHandle handle = new SimDiskHandle(disk, name, file, mapping);
+        handle.isFresh = true;
+        return handle;
+    }
+
     /** One that has to be allocated anew, though its room is there. */
     static SimDiskHandle recycled(
         final SimDisk disk, final String name, final SimDiskFile file, final Storage.Mapping mapping)
     {
-        final SimDiskHandle handle = new SimDiskHandle(disk, name, file, mapping);
+        final SimDiskHandle handle = created(disk, name, file, mapping);
         handle.clearedTo = 0;
-        handle.reachedTo = Storage.Mapping.STAGED_UNSYNCED == mapping ? handle.memory.length : 0;
+        handle.reachedTo = mapping.isUnsynced() ? handle.memory.length : 0;
         return handle;
     }
 
@@ -89,7 +99,7 @@ final class SimDiskHandle implements StorageFile
     {
         final int length = Math.min(maxBytes, memory.length - clearedTo);
         final boolean isLost = disk.before(SimDiskFaults.Operation.ALLOCATE, name, file);
-        if (Storage.Mapping.STAGED_UNSYNCED == mapping)
+        if (mapping.isUnsynced())
         {
             file.write(new byte[clearedTo + length], clearedTo, length, isLost);
         }
@@ -103,7 +113,34 @@ final class SimDiskHandle implements StorageFile
     {
         Invariant.check(offset >= 0 && length >= 0 && offset + length <= Math.min(file.allocated(), clearedTo),
             "what is written is allocated", offset, length);
-        put(memory, offset, length);
+        final boolean isMark = isFresh && mapping.isUnsynced() && SECTOR_LENGTH == length;
+        if (mapping.isShared() && (offset >= PAGE_LENGTH || isMark))
+        {
+            store(offset, length);
+        }
+        else
+        {
+            put(memory, offset, length);
+        }
+    }
+
+    /** A copy into a shared mapping, which a crash or a fault ends at any byte. */
+    private void store(final int offset, final int length)
+    {
+        checkOpen();
+        disk.checkPower();
+        final boolean isLost;
+        try
+        {
+            isLost = disk.before(SimDiskFaults.Operation.WRITE, name, file);
+        }
+        catch (final RuntimeException ex)
+        {
+            file.storePart(memory, offset, length, new SimRandom(disk.operations()));
+            throw ex;
+        }
+        file.store(memory, offset, length, isLost);
+        reachedTo = Math.max(reachedTo, offset + length);
     }
 
     @Override

@@ -21,6 +21,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -28,12 +29,15 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@link CorruptionPolicy#ALERT_AND_CONTINUE}: what follows damage stays where it is, and is part of the log again once
  * the leader has sent what is missing before it.
  */
+@BothWriteModes
 class AlertPolicyTest
 {
     private static final String FIRST = SegmentFiles.fileName(0);
     private static final String SECOND = SegmentFiles.fileName(1);
     private static final String THIRD = SegmentFiles.fileName(2);
 
+    @Parameter
+    private boolean isMapped;
     private final SimDisk disk = new SimDisk();
     private final LogHarness harness = new LogHarness(disk, Durability.BATCH);
     private final SimDisk leaderDisk = new SimDisk();
@@ -63,7 +67,7 @@ class AlertPolicyTest
 
     private LogHarness open(final SimDisk found)
     {
-        final LogHarness next = new LogHarness(found, Durability.BATCH);
+        final LogHarness next = new LogHarness(found, Durability.BATCH).mapped(isMapped);
         next.segmentLength = 8 * 1024;
         next.policy = CorruptionPolicy.ALERT_AND_CONTINUE;
         return next.open();
@@ -101,7 +105,7 @@ class AlertPolicyTest
     {
         leader.history.checkEqual(member.log);
         member.log.close();
-        final LogHarness again = new LogHarness(member.storage, Durability.BATCH);
+        final LogHarness again = new LogHarness(member.storage, Durability.BATCH).mapped(isMapped);
         again.segmentLength = 8 * 1024;
         leader.history.checkEqual(again.open().log);
         again.log.abandon();
@@ -213,7 +217,7 @@ class AlertPolicyTest
     @Test
     void shouldSetAsideWhatFollowsWhenTheLeadersEntriesAreOthers()
     {
-        final LogHarness other = new LogHarness(new SimDisk(), Durability.BATCH);
+        final LogHarness other = new LogHarness(new SimDisk(), Durability.BATCH).mapped(isMapped);
         other.segmentLength = 8 * 1024;
         other.open();
         final long common = harness.history.lastIndex() / 2;

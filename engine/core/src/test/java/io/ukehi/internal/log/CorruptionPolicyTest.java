@@ -24,11 +24,13 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What becomes of damage, and of what a machine lost that its log had never fsynced. */
+@BothWriteModes
 class CorruptionPolicyTest
 {
     private static final String FIRST = SegmentFiles.fileName(0);
@@ -36,6 +38,8 @@ class CorruptionPolicyTest
     private static final String THIRD = SegmentFiles.fileName(2);
     private static final long TERM = 6;
 
+    @Parameter
+    private boolean isMapped;
     private final SimDisk disk = new SimDisk();
     private final LogHarness harness = new LogHarness(disk, Durability.BATCH);
 
@@ -75,7 +79,7 @@ class CorruptionPolicyTest
 
     private LogHarness open(final SimDisk found, final CorruptionPolicy policy)
     {
-        final LogHarness next = new LogHarness(found, harness.durability);
+        final LogHarness next = new LogHarness(found, harness.durability).mapped(isMapped);
         next.segmentLength = 8 * 1024;
         next.policy = policy;
         next.history = harness.history.copy();
@@ -214,7 +218,7 @@ class CorruptionPolicyTest
     @EnumSource(value = CorruptionPolicy.class, names = "REFUSE_START", mode = EnumSource.Mode.EXCLUDE)
     void shouldKnowNothingAsCommittedWhenAnOldSectorBringsBackWhatWasTruncated(final CorruptionPolicy policy)
     {
-        final LogHarness log = new LogHarness(new SimDisk(), Durability.BATCH);
+        final LogHarness log = new LogHarness(new SimDisk(), Durability.BATCH).mapped(isMapped);
         log.open();
         log.appendOne(8);
         log.appendOne(16);
@@ -232,7 +236,7 @@ class CorruptionPolicyTest
         final SimDisk found = ((SimDisk)log.storage).afterKill();
         found.overwrite(FIRST, SegmentHeader.LENGTH, Arrays.copyOfRange(
             before.contents(FIRST), SegmentHeader.LENGTH, SegmentHeader.LENGTH + SimDisk.SECTOR_LENGTH));
-        final LogHarness next = new LogHarness(found, Durability.BATCH);
+        final LogHarness next = new LogHarness(found, Durability.BATCH).mapped(isMapped);
         next.policy = policy;
         for (int start = 0; start < 2; start++)
         {
@@ -308,13 +312,13 @@ class CorruptionPolicyTest
     void shouldDoubtWhatAnUnsyncedLogHeldWhenTheMachineHasStartedAnew()
     {
         final SimDisk unsynced = new SimDisk();
-        final LogHarness log = new LogHarness(unsynced, Durability.ASYNC);
+        final LogHarness log = new LogHarness(unsynced, Durability.ASYNC).mapped(isMapped);
         fill(log);
         final SplittableRandom random = new SplittableRandom(11);
         for (int i = 0; i < 200; i++)
         {
             final SimDisk found = unsynced.afterPowerCut(random);
-            final LogHarness next = new LogHarness(found, Durability.ASYNC);
+            final LogHarness next = new LogHarness(found, Durability.ASYNC).mapped(isMapped);
             next.segmentLength = 8 * 1024;
             next.bootId = LogHarness.BOOT_ID + 1;
             next.open();
@@ -332,7 +336,7 @@ class CorruptionPolicyTest
     void shouldNotDoubtAnUnsyncedLogWhenOnlyTheProcessDiedOrItWasClosed()
     {
         final SimDisk unsynced = new SimDisk();
-        final LogHarness log = new LogHarness(unsynced, Durability.ASYNC);
+        final LogHarness log = new LogHarness(unsynced, Durability.ASYNC).mapped(isMapped);
         fill(log);
         log.open();
         assertEquals(0, log.log.recovery().doubtfulTo());
@@ -347,7 +351,7 @@ class CorruptionPolicyTest
     @Test
     void shouldDoubtAnUnsyncedLogWhenNobodyKnowsWhetherTheMachineHasStartedAnew()
     {
-        final LogHarness log = new LogHarness(new SimDisk(), Durability.ASYNC);
+        final LogHarness log = new LogHarness(new SimDisk(), Durability.ASYNC).mapped(isMapped);
         log.bootId = 0;
         fill(log);
         assertEquals(DoubtFile.UNBOUNDED, log.open().log.recovery().doubtfulTo());
@@ -359,7 +363,7 @@ class CorruptionPolicyTest
     void shouldGoByTheLevelThatTheLogWasWrittenWith()
     {
         final SimDisk found = disk.afterKill();
-        final LogHarness next = new LogHarness(found, Durability.ASYNC);
+        final LogHarness next = new LogHarness(found, Durability.ASYNC).mapped(isMapped);
         next.segmentLength = 8 * 1024;
         next.bootId = LogHarness.BOOT_ID + 1;
         next.open();

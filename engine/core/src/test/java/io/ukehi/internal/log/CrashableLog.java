@@ -43,6 +43,13 @@ final class CrashableLog
         harness.history = most;
     }
 
+    /** Sets how the log writes from its next start on. */
+    CrashableLog mapped(final boolean isMapped)
+    {
+        harness.mapped(isMapped);
+        return this;
+    }
+
     /** Opens the log and checks what it holds; from then on all of that counts as durable. */
     CrashableLog open()
     {
@@ -180,6 +187,6 @@ final class CrashableLog
     {
         final CrashableLog next = new CrashableLog(otherDisk, harness.durability, most.copy(), durable);
         next.committed = committed;
-        return next;
+        return next.mapped(harness.isMapped);
     }
 }

@@ -18,6 +18,7 @@ import io.ukehi.sim.SimDisk;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * appended.
  */
 @Tag("long")
+@BothWriteModes
 class EveryBitTest
 {
     private static final int SEGMENT_LENGTH = 12 * 1024;
@@ -36,6 +38,8 @@ class EveryBitTest
     /** Of the bits that are flipped; 1 for each. Coprime to 8, so that all bits of a byte get their turn. */
     private static final int STRIDE = Integer.getInteger("ukehi.bit.stride", 13);
 
+    @Parameter
+    private boolean isMapped;
     private final LogHistory history = new LogHistory();
     /** What came of the starts: refused, kept whole, kept whole with a truncation of the unused end. */
     private final long[] counts = new long[3];
@@ -69,9 +73,10 @@ class EveryBitTest
         assertTrue(WalReader.inspect(disk).isValid());
     }
 
-    private static SegmentedLog open(final SimDisk found, final CorruptionPolicy policy)
+    private SegmentedLog open(final SimDisk found, final CorruptionPolicy policy)
     {
         return SegmentedLog.open(found, LogHarness.config(Durability.BATCH).segmentLength(SEGMENT_LENGTH)
+            .isMapped(isMapped)
             .maxPayloadLength(MAX_PAYLOAD_LENGTH).scrubBytesPerSecond(0).corruptionPolicy(policy), () -> 0);
     }
 

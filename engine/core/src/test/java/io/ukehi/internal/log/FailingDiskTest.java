@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -26,8 +27,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("process")
 @Tag("long")
 @Timeout(120)
+@BothWriteModes
 class FailingDiskTest
 {
+    @Parameter
+    private boolean isMapped;
     @TempDir
     private Path directory;
 
@@ -50,7 +54,8 @@ class FailingDiskTest
             "-e", "inject=" + systemCall + ":error=" + error + ":when=" + when + "+",
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
-            "-cp", System.getProperty("java.class.path"), PowerCutWorker.class.getName(), data.toString())
+            "-cp", System.getProperty("java.class.path"), PowerCutWorker.class.getName(), data.toString(),
+            String.valueOf(isMapped), "BATCH")
             .redirectErrorStream(true).start();
         long durable = 0;
         String last = "";

@@ -14,16 +14,20 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The steady state allocates nothing: not to append, hand over, fsync, read, verify or copy frames. */
+@BothWriteModes
 class LogAllocationTest
 {
     private static final int BATCH = 32;
     /** Counts what the calling thread allocates. */
     private static final ThreadMXBean THREAD = (ThreadMXBean)ManagementFactory.getThreadMXBean();
 
+    @Parameter
+    private boolean isMapped;
     @TempDir
     private Path directory;
     private final UnsafeBuffer payload = new UnsafeBuffer(new byte[4096]);
@@ -74,7 +78,7 @@ class LogAllocationTest
     private SegmentedLog open(final Storage storage, final Durability durability)
     {
         final LogConfig config = new LogConfig()
-            .segmentLength(4 * 1024 * 1024).maxPayloadLength(4096).durability(durability).logId(1);
+            .segmentLength(4 * 1024 * 1024).maxPayloadLength(4096).durability(durability).isMapped(isMapped).logId(1);
         final SegmentedLog opened = SegmentedLog.open(storage, config, () -> nowNs);
         while (opened.flusher().doWork() > 0)
         {

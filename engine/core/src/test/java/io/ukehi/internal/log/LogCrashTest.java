@@ -13,6 +13,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -23,10 +24,14 @@ import org.junit.jupiter.params.provider.MethodSource;
  * the recovery that follows. The disk may have kept any part of the data that was not fsynced. All entries that were
  * reported durable must be there, none that was not appended, and no mix of entries from before and after a truncation.
  */
+@BothWriteModes
 class LogCrashTest
 {
     /** Of what was not fsynced: nothing, everything, and random ones. */
     private static final int SUBSETS = Integer.getInteger("ukehi.crash.subsets", 6);
+
+    @Parameter
+    private boolean isMapped;
 
     /** What a log goes through. */
     enum Story
@@ -192,9 +197,9 @@ class LogCrashTest
     }
 
     /** Tells a story until power goes; null if it came to its end before. */
-    private static CrashableLog tell(final Story story, final Durability durability, final long operations)
+    private CrashableLog tell(final Story story, final Durability durability, final long operations)
     {
-        final CrashableLog log = new CrashableLog(new SimDisk(), durability);
+        final CrashableLog log = new CrashableLog(new SimDisk(), durability).mapped(isMapped);
         log.cutPowerAfter(operations);
         try
         {
@@ -261,10 +266,10 @@ class LogCrashTest
         }
     }
 
-    /** Opens what was found, goes on, loses power again, and opens once more. */
+    /** Opens what was found in either write mode, goes on, loses power again, and opens once more. */
     static void goOn(final CrashableLog found, final SplittableRandom random)
     {
-        found.open();
+        found.mapped(random.nextBoolean()).open();
         if (found.most.lastIndex() > 0 && 0 == random.nextInt(3))
         {
             found.truncateFrom(1 + random.nextLong(found.most.lastIndex()));
@@ -361,7 +366,7 @@ class LogCrashTest
         {
             for (int batches = 0; batches < 4; batches++)
             {
-                final CrashableLog log = new CrashableLog(new SimDisk(), durability).open();
+                final CrashableLog log = new CrashableLog(new SimDisk(), durability).mapped(isMapped).open();
                 Story.fill(log, 70);
                 log.cutPowerAfter(operation);
                 try
@@ -436,7 +441,7 @@ class LogCrashTest
     @EnumSource(Durability.class)
     void shouldKeepEverythingWhenPowerGoesAfterItWasClosed(final Durability durability)
     {
-        final CrashableLog log = new CrashableLog(new SimDisk(), durability).open();
+        final CrashableLog log = new CrashableLog(new SimDisk(), durability).mapped(isMapped).open();
         Story.fill(log, 40);
         log.appendSurely(5);
         log.commit(20);
@@ -453,7 +458,7 @@ class LogCrashTest
     @Test
     void shouldHoldAllSegmentsAfterAPowerCutWhenClosedThoughNoneWasSyncedBefore()
     {
-        final CrashableLog log = new CrashableLog(new SimDisk(), Durability.ASYNC).open();
+        final CrashableLog log = new CrashableLog(new SimDisk(), Durability.ASYNC).mapped(isMapped).open();
         for (int i = 0; i < 120; i++)
         {
             log.appendSurely(500);
@@ -477,7 +482,7 @@ class LogCrashTest
             return;
         }
         final long[] count = new long[1];
-        final CrashableLog log = new CrashableLog(new SimDisk(), Durability.BATCH);
+        final CrashableLog log = new CrashableLog(new SimDisk(), Durability.BATCH).mapped(isMapped);
         log.disk.faults((kind, name, number) ->
         {
             count[0] += kind == operation ? 1 : 0;

@@ -17,12 +17,16 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What a log does on a disk that fails, once, or is full. */
+@BothWriteModes
 class LogFailureTest
 {
+    @Parameter
+    private boolean isMapped;
     private final SimDisk disk = new SimDisk();
     private LogHarness harness;
     private Operation failing;
@@ -45,7 +49,7 @@ class LogFailureTest
 
     private LogHarness open(final Durability durability)
     {
-        harness = new LogHarness(disk, durability).open();
+        harness = new LogHarness(disk, durability).mapped(isMapped).open();
         return harness;
     }
 
@@ -91,6 +95,7 @@ class LogFailureTest
         for (final Operation operation : new Operation[] {Operation.FSYNC, Operation.DELETE, Operation.FSYNC_DIRECTORY})
         {
             final LogFailureTest other = new LogFailureTest();
+            other.isMapped = isMapped;
             other.countWritesAndFailOnce();
             other.failTruncation(durability, operation);
         }
@@ -200,7 +205,7 @@ class LogFailureTest
     @Test
     void shouldRefuseFramesWhenTheDiskIsFull()
     {
-        final LogHarness leader = new LogHarness(new SimDisk(), Durability.BATCH).open();
+        final LogHarness leader = new LogHarness(new SimDisk(), Durability.BATCH).mapped(isMapped).open();
         leader.append(200);
         open(Durability.BATCH);
         disk.capacity(disk.allocated());
@@ -245,7 +250,7 @@ class LogFailureTest
         harness.append(50);
         harness.close();
         disk.capacity(0);
-        final LogHarness next = new LogHarness(disk, Durability.BATCH).open();
+        final LogHarness next = new LogHarness(disk, Durability.BATCH).mapped(isMapped).open();
         harness.history.checkEqual(next.log);
     }
 

@@ -16,14 +16,18 @@ import org.agrona.concurrent.YieldingIdleStrategy;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The flusher in a thread of its own, under load, while its owner truncates and reads what it likes. */
+@BothWriteModes
 class LogFlusherThreadTest
 {
     private static final int STEPS = 5_000;
 
+    @Parameter
+    private boolean isMapped;
     @TempDir
     private Path directory;
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
@@ -36,7 +40,7 @@ class LogFlusherThreadTest
         final LogHistory history;
         try (FileStorage storage = FileStorage.open(directory))
         {
-            final LogHarness harness = new LogHarness(storage, durability).open();
+            final LogHarness harness = new LogHarness(storage, durability).mapped(isMapped).open();
             history = harness.history;
             try (AgentRunner runner = new AgentRunner(
                 new YieldingIdleStrategy(), failure::set, null, harness.log.flusher()))
@@ -50,7 +54,7 @@ class LogFlusherThreadTest
         }
         try (FileStorage storage = FileStorage.open(directory))
         {
-            final LogHarness again = new LogHarness(storage, durability).open();
+            final LogHarness again = new LogHarness(storage, durability).mapped(isMapped).open();
             history.checkEqual(again.log);
             again.close();
         }

@@ -27,6 +27,7 @@ public final class LogHarness implements AutoCloseable
     int maxPayloadLength = MAX_PAYLOAD_LENGTH;
     int pageLength = StorageFile.PAGE_LENGTH;
     long bootId = BOOT_ID;
+    boolean isMapped;
     CorruptionPolicy policy = CorruptionPolicy.REFUSE_START;
     public LogHistory history = new LogHistory();
     public SegmentedLog log;
@@ -56,12 +57,18 @@ public final class LogHarness implements AutoCloseable
             .durability(durability);
     }
 
+    LogHarness mapped(final boolean value)
+    {
+        isMapped = value;
+        return this;
+    }
+
     public LogHarness open()
     {
         log = SegmentedLog.open(
             storage,
             config(durability).segmentLength(segmentLength).bootId(bootId).corruptionPolicy(policy)
-                .maxPayloadLength(maxPayloadLength).pageLength(pageLength).errorHandler(errors::add),
+                .maxPayloadLength(maxPayloadLength).pageLength(pageLength).isMapped(isMapped).errorHandler(errors::add),
             () -> nowNs);
         return this;
     }

@@ -12,8 +12,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Random histories of a log beside a plain list, with processes killed and power lost at any moment, in recovery too. A
- * failure names its seed: {@code -Dukehi.log.seed=N} runs that one alone, {@code -Dukehi.log.seeds=N} more of them.
+ * Random histories of a log beside a plain list, with processes killed and power lost at any moment, in recovery too.
+ * Each restart chooses a write mode. A failure names its seed: {@code -Dukehi.log.seed=N} runs that one alone, {@code
+ * -Dukehi.log.seeds=N} more of them.
  */
 @Tag("long")
 class LogModelTest
@@ -55,7 +56,7 @@ class LogModelTest
 
         void run()
         {
-            log = new CrashableLog(new SimDisk(), durability).open();
+            log = new CrashableLog(new SimDisk(), durability).mapped(random.nextBoolean()).open();
             for (int i = 0; i < STEPS; i++)
             {
                 try
@@ -144,6 +145,7 @@ class LogModelTest
         private void restart(final boolean hasPowerGone)
         {
             CrashableLog next = hasPowerGone ? log.afterPowerCut(random) : log.afterKill();
+            next.mapped(random.nextBoolean());
             while (0 == random.nextInt(3))
             {
                 next.cutPowerAfter(random.nextInt(12));

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ukehi.internal.storage.FileStorage;
+import io.ukehi.log.Durability;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -14,13 +15,17 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.agrona.IoUtil;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
 
 /**
  * Power cuts of a real file system: ext4 in an image on a loop mount, which is shut down while a process appends,
@@ -30,13 +35,17 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("process")
 @Tag("long")
 @Timeout(600)
+@BothWriteModes
 class PowerCutTest
 {
     private static final int CUTS = Integer.getInteger("ukehi.powercuts", 3);
 
+    @Parameter
+    private boolean isMapped;
     @TempDir
     private Path directory;
     private Path mount;
+    private String lastLine;
 
     @BeforeEach
     void makeFileSystem() throws Exception
@@ -80,23 +89,49 @@ class PowerCutTest
         long torn = 0;
         for (int cut = 0; cut < CUTS; cut++)
         {
-            durable = Math.max(durable, writeUntilPowerGoes(100 + random.nextInt(400)));
+            durable = Math.max(durable, writeUntilPowerGoes(Durability.BATCH, 100 + random.nextInt(400)));
             assertEquals(0, run("umount", mount.toString()));
             assertEquals(0, run("mount", "-o", "loop", directory.resolve("image").toString(), mount.toString()));
-            torn += checkHolds(durable);
+            torn += checkHolds(durable, 2);
         }
         System.out.printf("%d power cuts, %,d entries durable, %,d bytes of torn tails%n", CUTS, durable, torn);
         assertTrue(durable > 100 * CUTS, "there was a load");
     }
 
+    /** Without fsyncs, only a store or a write can notice it. */
+    @Test
+    void shouldEndWithAStorageErrorWhenTheFileSystemShutsDownAndNothingIsSynced() throws Exception
+    {
+        writeUntilPowerGoes(Durability.ASYNC, 100);
+    }
+
+    @Test
+    void shouldHoldWhatWasToldDurableWhenTheProcessIsKilledAndNothingIsSynced() throws Exception
+    {
+        for (int kill = 0; kill < CUTS; kill++)
+        {
+            final long durable = writeUntil(Durability.ASYNC, 50, process -> process.toHandle().destroyForcibly());
+            assertTrue(durable > 0, "there was a load");
+            checkHolds(durable, 1);
+            IoUtil.delete(mount.resolve("data").toFile(), false);
+        }
+    }
+
+    private long writeUntilPowerGoes(final Durability durability, final int millis) throws Exception
+    {
+        final long durable = writeUntil(durability, millis, process -> cutPower());
+        assertTrue(lastLine.matches("failed .*cannot .*"), lastLine);
+        return durable;
+    }
+
     /** Returns the last index that the process was told to be durable. */
-    private long writeUntilPowerGoes(final int millis) throws Exception
+    private long writeUntil(final Durability durability, final int millis, final Consumer<Process> end) throws Exception
     {
         final Process process = new ProcessBuilder(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
             "-cp", System.getProperty("java.class.path"), PowerCutWorker.class.getName(),
-            mount.resolve("data").toString())
+            mount.resolve("data").toString(), String.valueOf(isMapped), durability.name())
             .redirectErrorStream(true).start();
         long durable = 0;
         try (BufferedReader output = new BufferedReader(
@@ -104,13 +139,15 @@ class PowerCutTest
         {
             final String first = output.readLine();
             assertTrue(null != first && first.startsWith("term "), () -> "the process says: " + first);
-            final Thread cutter = new Thread(() -> cutPower(millis), "power-cutter");
-            cutter.start();
+            final CompletableFuture<Void> cutter = CompletableFuture.runAsync(
+                () -> end.accept(process), CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS));
             for (String line = output.readLine(); null != line; line = output.readLine())
             {
-                if (line.startsWith("durable "))
+                lastLine = line;
+                if (line.matches("durable \\d+"))
                 {
-                    durable = Long.parseLong(line.substring("durable ".length()));
+                    // A kill may cut the last line short.
+                    durable = Math.max(durable, Long.parseLong(line.substring("durable ".length())));
                 }
             }
             cutter.join();
@@ -123,11 +160,10 @@ class PowerCutTest
         return durable;
     }
 
-    private void cutPower(final int millis)
+    private void cutPower()
     {
         try
         {
-            Thread.sleep(millis);
             // This file is only in the image: without the mount, the machine's own file system would be shut down.
             assertEquals(0, run("xfs_io", "-x", "-c", "shutdown", mount.resolve("data").toString()));
         }
@@ -137,10 +173,10 @@ class PowerCutTest
         }
     }
 
-    private long checkHolds(final long durable)
+    private long checkHolds(final long durable, final long bootId)
     {
         try (FileStorage storage = FileStorage.open(mount.resolve("data"));
-            SegmentedLog log = SegmentedLog.open(storage, PowerCutWorker.config().bootId(2), System::nanoTime))
+            SegmentedLog log = SegmentedLog.open(storage, PowerCutWorker.config().bootId(bootId), System::nanoTime))
         {
             assertTrue(log.lastIndex() >= durable,
                 () -> "entry " + durable + " was durable, the log ends with " + log.lastIndex());

@@ -1,6 +1,7 @@
 package io.ukehi.internal.log;
 
 import io.ukehi.internal.storage.FileStorage;
+import io.ukehi.log.Durability;
 import io.ukehi.log.StorageException;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
@@ -32,14 +33,20 @@ final class PowerCutWorker
         return payload;
     }
 
-    /** Appends and prints for ever, or until storage fails. */
+    /**
+     * Appends and prints for ever, or until storage fails.
+     *
+     * @param args the directory, whether the log is mapped, and its durability.
+     */
     public static void main(final String[] args)
     {
         try (FileStorage storage = FileStorage.open(Path.of(args[0]));
             HardStateFile hardState = HardStateFile.open(storage))
         {
             hardState.store(hardState.term() + 1, 1);
-            final SegmentedLog log = SegmentedLog.open(storage, config(), System::nanoTime);
+            final SegmentedLog log = SegmentedLog.open(storage,
+                config().isMapped(Boolean.parseBoolean(args[1])).durability(Durability.valueOf(args[2])),
+                System::nanoTime);
             System.out.println("term " + hardState.term());
             System.out.println("durable " + log.durableIndex());
             append(log, hardState.term());

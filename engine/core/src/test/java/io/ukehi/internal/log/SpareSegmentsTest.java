@@ -16,10 +16,12 @@ import java.util.Arrays;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Segments that are made out of those that were given up, and what a crash finds of either. */
+@BothWriteModes
 class SpareSegmentsTest
 {
     private static final int SEGMENT_LENGTH = 8 * 1024;
@@ -28,6 +30,8 @@ class SpareSegmentsTest
     /** As {@link #fill} makes them. */
     private static final int ENTRIES_PER_SEGMENT = 11;
 
+    @Parameter
+    private boolean isMapped;
     private final SimDisk disk = new SimDisk();
     private int created;
 
@@ -38,7 +42,7 @@ class SpareSegmentsTest
             created += Operation.CREATE == operation ? 1 : 0;
             return Fate.DONE;
         });
-        final LogHarness harness = new LogHarness(disk, durability);
+        final LogHarness harness = new LogHarness(disk, durability).mapped(isMapped);
         harness.segmentLength = SEGMENT_LENGTH;
         return harness.open();
     }
@@ -235,7 +239,7 @@ class SpareSegmentsTest
         int operations = 0;
         while (isCut)
         {
-            final CrashableLog log = new CrashableLog(new SimDisk(), durability);
+            final CrashableLog log = new CrashableLog(new SimDisk(), durability).mapped(isMapped);
             openAsNodesDo(log);
             for (int i = 0; i < 100; i++)
             {
@@ -321,7 +325,7 @@ class SpareSegmentsTest
     @Test
     void shouldNotTakeASegmentForDamagedThatIsOverwrittenWhileItIsScrubbed()
     {
-        final LogHarness harness = new LogHarness(disk, Durability.BATCH);
+        final LogHarness harness = new LogHarness(disk, Durability.BATCH).mapped(isMapped);
         harness.segmentLength = 256 * 1024;
         harness.open();
         while (disk.list().length < 4)
