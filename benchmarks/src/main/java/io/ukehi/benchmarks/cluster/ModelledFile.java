@@ -99,6 +99,12 @@ final class ModelledFile implements StorageFile
     }
 
     @Override
+    public void bypassMappingOnce()
+    {
+        file.bypassMappingOnce();
+    }
+
+    @Override
     public void clearRest()
     {
         file.clearRest();

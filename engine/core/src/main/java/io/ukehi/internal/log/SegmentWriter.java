@@ -26,6 +26,9 @@ import org.agrona.concurrent.NanoClock;
  */
 final class SegmentWriter
 {
+    /** The longest time for which a mapped log without fsyncs may not notice that its file system has stopped. */
+    static final long SYSTEM_CALL_INTERVAL_NS = 10_000_000L;
+
     private final DurableMark mark;
     private final Trailers trailers;
     private final NanoClock clock;
@@ -36,6 +39,8 @@ final class SegmentWriter
     /** Flags of every mark: {@link DurableMark#UNSYNCED} or 0. */
     private final int flags;
     private final boolean isSyncing;
+    private final boolean isMapped;
+    private long systemCallNs;
     private LogSegment segment;
     private int offset;
     private boolean isHeaderDue;
@@ -57,6 +62,7 @@ final class SegmentWriter
         this.bootId = config.bootId;
         this.flags = config.markFlags();
         this.isSyncing = Durability.ASYNC != config.durability;
+        this.isMapped = config.isMapped;
     }
 
     /**
@@ -213,11 +219,25 @@ final class SegmentWriter
             segment.file().write(0, SegmentHeader.LENGTH);
             isHeaderDue = false;
         }
+        if (isMapped)
+        {
+            bypassMappingIfDue(clock.nanoTime());
+        }
         segment.file().write(offset, end - offset);
         offset = end;
         durableIndex = index;
         next(0, commitIndex);
         segment.file().write(mark.putInHeader(segment.buffer()), StorageFile.SECTOR_LENGTH);
+    }
+
+    private void bypassMappingIfDue(final long nowNs)
+    {
+        // The clock may begin at a negative value.
+        if (Math.abs(nowNs - systemCallNs) >= SYSTEM_CALL_INTERVAL_NS)
+        {
+            systemCallNs = nowNs;
+            segment.file().bypassMappingOnce();
+        }
     }
 
     /**

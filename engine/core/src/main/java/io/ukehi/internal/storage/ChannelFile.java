@@ -59,6 +59,15 @@ abstract class ChannelFile implements StorageFile
         write(source, offset);
     }
 
+    @Override
+    public final void bypassMappingOnce()
+    {
+        if (null != shared)
+        {
+            shared.bypassOnce();
+        }
+    }
+
     /** Writes the rest of a buffer to an offset in the file. */
     final void write(final ByteBuffer source, final int offset)
     {

@@ -22,17 +22,11 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class SharedMapping implements AutoCloseable
 {
-    /**
-     * A store into a page that is dirty already succeeds even if the file system has shut down. So after this many
-     * stores the caller has to make a system call, which reports that.
-     */
-    static final int MAX_STORES_IN_A_ROW = 128;
-
     private static final boolean IS_LINUX = SystemUtil.isLinux();
 
     private final MappedByteBuffer mapped;
     private final UnsafeBuffer pages;
-    private int storeCount;
+    private boolean isBypassed;
 
     /** Maps the beginning of a file. A shorter file grows to this length, but takes no room for it. */
     SharedMapping(final FileChannel channel, final int length) throws IOException
@@ -50,12 +44,18 @@ final class SharedMapping implements AutoCloseable
      */
     boolean store(final UnsafeBuffer source, final int offset, final int length)
     {
-        if (storeCount++ == MAX_STORES_IN_A_ROW)
+        if (isBypassed)
         {
-            storeCount = 0;
+            isBypassed = false;
             return false;
         }
         return tryCopy(source, offset, length);
+    }
+
+    /** Lets the next {@link #store} return false. */
+    void bypassOnce()
+    {
+        isBypassed = true;
     }
 
     /** Takes the page faults of a range now, so that later stores take none. The source has the file's bytes. */

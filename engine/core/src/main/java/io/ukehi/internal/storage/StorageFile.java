@@ -118,6 +118,14 @@ public interface StorageFile extends AutoCloseable
     void writeAhead(int offset, ByteBuffer source);
 
     /**
+     * Makes the next write to a {@link Storage.Mapping#isShared() shared} file a system call. A store into a page that
+     * is dirty already succeeds even if the file system has shut down or become read-only, and a system call fails.
+     */
+    default void bypassMappingOnce()
+    {
+    }
+
+    /**
      * Overwrites the old bytes that a recycled file still has after its last new one with zeros. Not durable on return.
      */
     default void clearRest()

@@ -2,11 +2,13 @@ package io.ukehi.internal.log;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.log.Durability;
+import io.ukehi.log.StorageException;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -103,6 +105,30 @@ class PowerCutTest
     void shouldEndWithAStorageErrorWhenTheFileSystemShutsDownAndNothingIsSynced() throws Exception
     {
         writeUntilPowerGoes(Durability.ASYNC, 100);
+    }
+
+    /** The pages that the next entries need are dirty already, so no store would fault. */
+    @Test
+    void shouldFailAtTheNextEntryWhenTheFileSystemOfAQuietLogHasShutDown()
+    {
+        try (FileStorage storage = FileStorage.open(mount.resolve("data")))
+        {
+            final LogHarness harness = new LogHarness(storage, Durability.ASYNC).mapped(isMapped).open();
+            try
+            {
+                harness.append(1);
+                harness.sync();
+                cutPower();
+                harness.nowNs += SegmentWriter.SYSTEM_CALL_INTERVAL_NS;
+                harness.append(1);
+                assertThrows(StorageException.class, harness.log::flush);
+                assertEquals(1, harness.log.durableIndex());
+            }
+            finally
+            {
+                harness.log.abandon();
+            }
+        }
     }
 
     @Test

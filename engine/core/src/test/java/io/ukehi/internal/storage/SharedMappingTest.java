@@ -58,7 +58,7 @@ class SharedMappingTest
                 {
                     stored += mapping.store(source, i, length) ? 1 : 0;
                 }
-                assertTrue(stored > 900, "stores into the file succeed");
+                assertEquals(1_000, stored);
                 // Only the last byte is beyond the end.
                 assertFalse(mapping.store(source, HALF + 1 - length, length));
                 mapping.touch(source, 0, LENGTH);
@@ -87,18 +87,17 @@ class SharedMappingTest
     /** A closed channel stands for a file system that has shut down: it fails system calls, but no store. */
     @ParameterizedTest
     @CsvSource({"SHARED, false", "SHARED, true", "SHARED_UNSYNCED, false", "SHARED_UNSYNCED, true"})
-    void shouldMakeASystemCallOnlyNowAndThen(final Storage.Mapping mapping, final boolean isReopened) throws IOException
+    void shouldMakeASystemCallOnlyWhenAsked(final Storage.Mapping mapping, final boolean isReopened) throws IOException
     {
         try (FileStorage storage = FileStorage.open(directory); StorageFile file = file(storage, mapping, isReopened))
         {
             ((ChannelFile)file).channel.close();
             file.buffer().putByte(PAGE_LENGTH, (byte)7);
-            for (int i = 0; i < SharedMapping.MAX_STORES_IN_A_ROW; i++)
-            {
-                file.write(PAGE_LENGTH, 8);
-            }
+            file.write(PAGE_LENGTH, 8);
             assertEquals(7, Files.readAllBytes(directory.resolve("a"))[PAGE_LENGTH]);
+            file.bypassMappingOnce();
             assertThrows(StorageException.class, () -> file.write(PAGE_LENGTH, 8));
+            file.write(PAGE_LENGTH, 8);
         }
     }
 
