@@ -25,6 +25,8 @@ final class Systems implements Iterable<String>
         BY_NAME.put("ukehi-driver-thread", name -> new UkehiSystem(name, Threading.DRIVER_THREAD));
         BY_NAME.put("ukehi-two-threads", name -> new UkehiSystem(name, Threading.MEMBERS_THREAD));
         BY_NAME.put("ukehi-one-thread", name -> new UkehiSystem(name, Threading.ONE_THREAD));
+        BY_NAME.put(UkehiSystem.MAPPED, name -> new UkehiSystem(name, Threading.ONE_THREAD));
+        BY_NAME.put(UkehiSystem.SYSTEM_CALL, name -> new UkehiSystem(name, Threading.ONE_THREAD));
         BY_NAME.put("ukehi-read-index", name -> new UkehiSystem(name, Level.LINEARIZABLE));
         BY_NAME.put("ukehi-read-lease", name -> new UkehiSystem(name, Level.LEASE));
         BY_NAME.put("ukehi-read-follower", name -> new UkehiSystem(name, Level.FOLLOWER));

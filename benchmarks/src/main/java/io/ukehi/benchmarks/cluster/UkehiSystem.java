@@ -9,6 +9,7 @@ import io.ukehi.internal.cli.load.LoadClient;
 import io.ukehi.internal.client.Member;
 import io.ukehi.internal.security.Authority;
 import io.ukehi.internal.storage.StorageAccess;
+import io.ukehi.log.WriteMode;
 import io.ukehi.node.DriverMode;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;
@@ -41,6 +42,10 @@ record UkehiSystem(String title, Threading threading, Level reads, Feed feed) im
 
     /** The title of the system whose client reaches the leader by IPC, from a process of its own. */
     static final String IPC = "ukehi-ipc";
+
+    /** The titles of the systems whose members have a fixed {@link WriteMode}. */
+    static final String MAPPED = "ukehi-mapped";
+    static final String SYSTEM_CALL = "ukehi-system-call";
 
     private static final int PEER_PORT = 0;
     private static final int CLIENT_PORT = 1;
@@ -113,6 +118,10 @@ record UkehiSystem(String title, Threading threading, Level reads, Feed feed) im
                 id + "=localhost:" + settings.port(id, PEER_PORT) + ":" + settings.port(id, CLIENT_PORT)))
             .dataDirectoryName(settings.directoryOf(title, memberId).toString())
             .durability(settings.durability());
+        if (MAPPED.equals(title) || SYSTEM_CALL.equals(title))
+        {
+            context.writeMode(MAPPED.equals(title) ? WriteMode.MAPPED : WriteMode.SYSTEM_CALL);
+        }
         if (null != settings.disk())
         {
             final ModelledDisk disk = new ModelledDisk(settings.disk());
