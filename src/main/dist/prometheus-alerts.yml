@@ -132,6 +132,19 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has little shared memory left, and crashes when that is full"
           runbook: monitoring.md#alerts
+      - alert: UkehiArchiveBehind
+        expr: ukehi_archive_lag_seconds > 30
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The archive of {{ $labels.instance }} is {{ $value | humanizeDuration }} behind"
+          runbook: monitoring.md#alerts
+      - alert: UkehiArchiveGap
+        expr: ukehi_archive_gaps_total > 0 unless ukehi_archive_gaps_total == ukehi_archive_gaps_total offset 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "The archive of {{ $labels.instance }} lacks entries for good"
+          runbook: monitoring.md#alerts
       - alert: UkehiSlowDisk
         expr: histogram_quantile(0.99, rate(ukehi_force_duration_seconds_bucket[5m])) > 0.05
         for: 5m

@@ -153,6 +153,19 @@ tests:
         exp_samples:
           - {labels: '{alertname="UkehiCertificateEndsSoon", instance="b"}', value: 1}
           - {labels: '{alertname="UkehiCertificateExpired", instance="c"}', value: 1}
+  - name: an archive is behind, or has a gap
+    interval: 15s
+    input_series:
+      - {series: 'ukehi_archive_lag_seconds{job="pods", instance="a"}', values: 8x40}
+      - {series: 'ukehi_archive_gaps_total{job="pods", instance="a"}', values: 0x40}
+      - {series: 'ukehi_archive_lag_seconds{job="pods", instance="b"}', values: 0+15x40}
+      - {series: 'ukehi_archive_gaps_total{job="pods", instance="c"}', values: 1x40}
+    promql_expr_test:
+      - expr: count by (alertname, instance, identity, group) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="UkehiArchiveBehind", instance="b"}', value: 1}
+          - {labels: '{alertname="UkehiArchiveGap", instance="c"}', value: 1}
   - name: states are disputed or have differed, a command has failed or waits, and replies differ
     interval: 15s
     input_series:

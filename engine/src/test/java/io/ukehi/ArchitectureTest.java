@@ -1,17 +1,5 @@
 package io.ukehi;
 
-import static com.tngtech.archunit.base.DescribedPredicate.describe;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -42,6 +30,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.FieldSource;
 
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 /**
  * The packages of the engine: which may use which, and which may use threads, files and sockets. A package that is not
  * in the table is an error, so that each new one is added here first.
@@ -60,13 +60,14 @@ class ArchitectureTest
         "internal.snapshot", "internal.raft", "internal.consensus", "internal.statemachine", "internal.transport",
         "internal.replica", "internal.http", "internal.cli", "internal.client", "internal.security", "internal.service",
         "internal.tcp", "internal.connection", "internal.events", "internal.thread", "internal.shm",
-        "internal.inspect", "internal.checks", "metrics", "typed");
+        "internal.inspect", "internal.checks", "internal.archive", "metrics", "typed");
 
     /** Without threads, locks and randomness of their own. */
     private static final List<String> RULES_AND_STATE = List.of(
         "fencing", "kv", "table", "internal.table", "internal.storage", "internal.segment", "internal.log",
         "internal.snapshot", "internal.raft", "internal.consensus", "internal.statemachine", "internal.transport",
-        "internal.replica", "internal.service", "internal.connection", "internal.bounded", "internal.checks");
+        "internal.replica", "internal.service", "internal.connection", "internal.bounded", "internal.checks",
+        "internal.archive");
 
     /** Where threads are made, wait, are looked at or hand over work. */
     private static final String[] THREADED = {
@@ -94,13 +95,14 @@ class ArchitectureTest
         "internal.snapshot,     'log internal.storage', 'agrona'",
         "internal.inspect,      'log internal.storage internal.segment internal.log internal.raft', 'agrona'",
         "internal.backup,       'internal.snapshot', ''",
+        "internal.archive,      'log internal.storage internal.segment internal.log internal.snapshot', 'agrona'",
         "internal.raft,         'raft', 'agrona'",
         "internal.consensus,    'fencing raft internal.raft', 'agrona'",
         "internal.statemachine, 'once raft statemachine internal.raft codecs.entry', 'agrona'",
         "internal.checks,       'raft statemachine internal.raft internal.consensus internal.statemachine', 'agrona'",
         "internal.replica,      'fencing log raft statemachine internal.storage internal.log internal.snapshot " +
             "internal.raft internal.consensus internal.statemachine internal.checks internal.timing codecs.client " +
-            "codecs.entry', 'agrona'",
+            "codecs.entry internal.archive', 'agrona'",
         "testkit,               'fencing log once raft statemachine internal codecs', 'agrona'",
         "internal.events,       '', 'agrona'",
         "internal.thread,       '', 'agrona'",
@@ -348,6 +350,7 @@ class ArchitectureTest
             packageOf("internal.shm"), packageOf("internal.os"), packageOf("internal.inspect"), packageOf("bridge"))
             .and().haveNameNotMatching(".*\\.fencing\\.(FileFencingGuard|GuardFile).*")
             .and().doNotHaveFullyQualifiedName(SettingsFile.class.getName())
+            .and().haveNameNotMatching(".*\\.archive\\.(FileArchive|Archive)(\\$.*)?")
             // Unit tests call it, with the file of a stored description.
             .and().doNotHaveFullyQualifiedName("io.ukehi.records.Schema")
             .and().doNotHaveFullyQualifiedName("io.ukehi.typed.TypedTester")

@@ -1,9 +1,5 @@
 package io.ukehi.node;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import io.ukehi.Await;
 import io.ukehi.Repository;
 import io.ukehi.example.Manual;
@@ -32,6 +28,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** The expressions of the alert rules and the dashboard find what a member really serves. */
 @Tag("cluster")
@@ -74,6 +74,7 @@ class MonitoringFilesTest
             Instant.now().minus(Authority.CLOCK_SLACK), Instant.now().plus(Duration.ofDays(365)));
         try (TestCluster cluster = new TestCluster(directory, 1).settings(context -> context
             .httpEndpoint("localhost").securityDirectoryName(files.toString())
+            .archiveDirectoryName(directory.resolve("archive").toString())
             .commandListener((correlationId, outcome, index, token, reply, offset, length) ->
             {
                 throw new IllegalStateException("a test");

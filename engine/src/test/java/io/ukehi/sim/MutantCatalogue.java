@@ -44,6 +44,7 @@ final class MutantCatalogue
         MUTANTS.addAll(OnceMutants.names());
         MUTANTS.addAll(CheckMutants.all());
         MUTANTS.addAll(RebootMutants.all());
+        MUTANTS.addAll(ArchiveMutants.all());
     }
 
     private MutantCatalogue()

@@ -8,8 +8,8 @@ import java.util.function.Supplier;
 /**
  * Runs the simulator, from a test with {@link #check} or from the command line with {@code --seed N [--seeds N]
  * [--events N] [--trace | --digest | --mix-ups | --upgrades]}. The command line runs each seed as a cluster with faults
- * ({@link World}), with {@link Restores}, {@link Upgrades} and {@link Reboots}, and as clusters with operators'
- * mistakes ({@link MixUps}). {@code --mix-ups} and {@code --upgrades} run only that part.
+ * ({@link World}), with {@link Restores}, {@link Upgrades}, {@link Reboots} and {@link Archives}, and as clusters with
+ * operators' mistakes ({@link MixUps}). {@code --mix-ups} and {@code --upgrades} run only that part.
  */
 public final class Simulate
 {
@@ -107,9 +107,11 @@ public final class Simulate
     {
         final Restores restores = new Restores(seed);
         final Reboots reboots = new Reboots(seed);
+        final Archives archives = new Archives(seed);
         String report = reportOf(restores::run, restores::describe, Long.toString(seed));
         report = null != report ? report : upgradeReport(seed);
         report = null != report ? report : reportOf(reboots::run, reboots::describe, Long.toString(seed));
+        report = null != report ? report : reportOf(archives::run, archives::describe, Long.toString(seed));
         return null != report ? report : mixUpReport(seed);
     }
 
@@ -158,6 +160,7 @@ public final class Simulate
                 new Restores(seed + i).run();
                 Upgrades.simulate(seed + i);
                 Reboots.simulate(seed + i);
+                Archives.simulate(seed + i);
                 bad += isGood(mixUpReport(seed + i), out) ? 0 : 1;
             }
             catch (final Violation violation)

@@ -96,6 +96,7 @@ public final class Swarm
         new Restores(seed).run();
         Upgrades.simulate(seed);
         Reboots.simulate(seed);
+        Archives.simulate(seed);
     }
 
     private synchronized void collect(final World world)

@@ -67,11 +67,17 @@ record NodeBackup(NodeContext context, NodeParts parts)
             return ServedMember.Backup.refused(
                 "this member's snapshot is damaged, and not replaced yet: ask another member");
         }
-        final Path directory = Path.of(context.dataDirectoryName(), MemberDirectory.SNAPSHOT_DIRECTORY);
-        final BackupSource content = new BackupSource(name -> Files.notExists(directory.resolve(name)) ?
-            InputStream.nullInputStream() : Files.newInputStream(directory.resolve(name)), snapshot);
+        final BackupSource content = new BackupSource(snapshotFiles(context), snapshot);
         return new ServedMember.Backup(
             null, snapshot.manifest().index(), false, content, content.left(), context.snapshotTransferRate());
+    }
+
+    static BackupSource.Files snapshotFiles(final NodeContext context)
+    {
+        final Path directory = Path.of(context.dataDirectoryName(), MemberDirectory.SNAPSHOT_DIRECTORY);
+
+        return name -> Files.notExists(directory.resolve(name)) ?
+            InputStream.nullInputStream() : Files.newInputStream(directory.resolve(name));
     }
 
     /** Null if the duty cycle does not answer, or does not run yet. */

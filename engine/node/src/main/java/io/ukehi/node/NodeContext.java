@@ -3,6 +3,7 @@ package io.ukehi.node;
 import io.ukehi.internal.aeron.AeronVersions;
 import io.ukehi.internal.aeron.GroupStreams;
 import io.ukehi.internal.aeron.SharedMemory;
+import io.ukehi.internal.archive.ArchivePolicy;
 import io.ukehi.internal.events.ErrorPrinter;
 import io.ukehi.internal.http.HttpAddress;
 import io.ukehi.internal.os.FreePorts;
@@ -875,6 +876,69 @@ public final class NodeContext
     public String skipEntry()
     {
         return settings.get(SKIP_ENTRY);
+    }
+
+    public static final String ARCHIVE_DIR_PROP_NAME = "ukehi.archive.dir";
+    static final Setting<String> ARCHIVE_DIR = ALL.directory(ARCHIVE_DIR_PROP_NAME, null);
+
+    /**
+     * The directory into which the member copies all committed entries, and some snapshots. Members and groups may
+     * share it. If unset, the member has no archive.
+     */
+    public NodeContext archiveDirectoryName(final String value)
+    {
+        return set(ARCHIVE_DIR, value);
+    }
+
+    public String archiveDirectoryName()
+    {
+        return settings.get(ARCHIVE_DIR);
+    }
+
+    public static final String ARCHIVE_RETENTION_PROP_NAME = "ukehi.archive.retention";
+    static final Setting<Long> ARCHIVE_RETENTION = ALL.time(ARCHIVE_RETENTION_PROP_NAME, 0, 0);
+
+    /** The archive keeps each state of this last period within reach, and removes older files. 0 sets no period. */
+    public NodeContext archiveRetentionNs(final long value)
+    {
+        return set(ARCHIVE_RETENTION, value);
+    }
+
+    public long archiveRetentionNs()
+    {
+        return settings.get(ARCHIVE_RETENTION);
+    }
+
+    public static final String ARCHIVE_LENGTH_PROP_NAME = "ukehi.archive.length";
+    static final Setting<Long> ARCHIVE_LENGTH = ALL.size(ARCHIVE_LENGTH_PROP_NAME, 0, 0, Long.MAX_VALUE);
+
+    /**
+     * The archive removes a group's old files only beyond this many bytes, and never those that
+     * {@code ukehi.archive.retention} needs. 0 sets no length. If neither is set, the archive keeps everything.
+     */
+    public NodeContext archiveLength(final long value)
+    {
+        return set(ARCHIVE_LENGTH, value);
+    }
+
+    public long archiveLength()
+    {
+        return settings.get(ARCHIVE_LENGTH);
+    }
+
+    public static final String ARCHIVE_BACKLOG_PROP_NAME = "ukehi.archive.backlog";
+    static final Setting<Long> ARCHIVE_BACKLOG = ALL.size(
+        ARCHIVE_BACKLOG_PROP_NAME, ArchivePolicy.BACKLOG_LENGTH_DEFAULT, 0, Long.MAX_VALUE);
+
+    /** The most bytes of log that the member keeps because its archive lacks them, if its disk has room. */
+    public NodeContext archiveBacklog(final long value)
+    {
+        return set(ARCHIVE_BACKLOG, value);
+    }
+
+    public long archiveBacklog()
+    {
+        return settings.get(ARCHIVE_BACKLOG);
     }
 
     public static final String SNAPSHOT_ENTRIES_PROP_NAME = "ukehi.snapshot.entries";

@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.CloseHelper;
+import org.agrona.Strings;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.AgentTerminationException;
 import org.agrona.concurrent.IdleStrategy;
@@ -79,6 +80,8 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
     final NodeDriver driver;
     final NodeAeron aeron;
     final NodeStorage storage;
+    /** Null unless the settings name an archive. */
+    final NodeArchive archive;
     /** Volatile, for threads of the HTTP endpoint, which answer before all parts are open. */
     volatile NodeAgent agent;
     private HttpEndpoint http;
@@ -112,6 +115,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
         this.events = events;
         this.errors = events.errors;
         this.storage = new NodeStorage(context, clock, errors);
+        this.archive = Strings.isEmpty(context.archiveDirectoryName()) ? null : new NodeArchive(context);
         this.driver = new NodeDriver(
             context.parts.driverSettings(), context.parts.peersContext().lengthPerPeer(), shared, context.groupId(),
             layout.isWaiting() ? sleeper : null, errors, clock);
@@ -225,6 +229,10 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
         helpers.start(agent.roleName(), new CommandWatch(
             "member " + context.memberId(), agent, this::runner, context.electionTimeoutMinNs(), clock,
             (text, index) -> errors.onError(new SlowCommandException(text, index))));
+        if (null != archive)
+        {
+            archive.start(agent.roleName(), errors);
+        }
         events.info(layout.text());
         if (0 == context.streamGroup())
         {
@@ -368,8 +376,8 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
             CloseHelper.closeAll(errors, aeron::closeLinks, counters);
         }
         CloseHelper.closeAll(
-            errors, helpers, () -> storage.close(null == agent || null == agent.failure()), driver, http, sleeper,
-            null == shared ? security : null);
+            errors, archive, helpers, () -> storage.close(null == agent || null == agent.failure()), driver, http,
+            sleeper, null == shared ? security : null);
     }
 
     /**

@@ -43,6 +43,10 @@ final class NodeReplica
             context.stateMachine(), context.parts.replicaLimits().with(context.parts.checkPolicy(parts.clock)), events)
             .snapshots(storage.snapshots, context.parts.snapshotPolicy())
             .forDecider(context.dataDirectoryName(), !context.settings.isSet(NodeContext.SNAPSHOT_ENTRIES));
+        if (null != parts.archive)
+        {
+            replica.archive(parts.archive.link, context.archiveBacklog());
+        }
         final Raft raft = replica.raft();
         final ClusterReporter reporter = new ClusterReporter(
             memberId, context.bootstrapTimeoutNs(), raft::clusterIdentity,

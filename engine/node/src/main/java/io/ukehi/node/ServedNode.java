@@ -313,6 +313,10 @@ final class ServedNode implements ServedMember
             status.put("plainSender", security.plainSender());
             status.put("plainSilenceSeconds", security.plainSilenceSeconds());
         }
+        if (null != parts.archive)
+        {
+            parts.archive.describe(status);
+        }
         status.put("stateDigest", hex(report.stateDigest));
         status.put("commitTimes", valuesOf(parts.agent.commitTimes()));
         status.put("forceTimes", valuesOf(parts.storage.log.fsyncTimes()));
@@ -422,6 +426,10 @@ final class ServedNode implements ServedMember
             "group", Integer.toString(context.groupId())));
         counters.measure(metrics);
         parts.aeron.memory.measure(metrics);
+        if (null != parts.archive)
+        {
+            parts.archive.measure(metrics);
+        }
         metrics.counters("ukehi_errors", "Errors reported, by kind", "kind", parts.errorCounts());
         metrics.counters(
             "ukehi_messages_dropped", "Invalid messages dropped, by reason", "reason", parts.dropCounts());

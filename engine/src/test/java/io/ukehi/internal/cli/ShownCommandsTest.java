@@ -93,6 +93,8 @@ class ShownCommandsTest
             .segmentLength(2 * 1024 * 1024)
             .httpEndpoint("localhost")
             .httpToken(TOKEN)
+            // The archive is that of the stopped cluster, so it no longer changes.
+            .archiveDirectoryName(Files.exists(root.resolve("stopped-1")) ? null : root.resolve("archive").toString())
             .stateMachine(new KvStateMachine()));
     }
 
@@ -145,6 +147,10 @@ class ShownCommandsTest
 
     private String here(final String word) throws IOException
     {
+        if ("/mnt/archive".equals(word))
+        {
+            return root.resolve("archive").toString();
+        }
         final Matcher file = FILE.matcher(word);
         if (file.matches())
         {
@@ -172,7 +178,7 @@ class ShownCommandsTest
             arguments.add("@/etc/ukehi/token".equals(word) ?
                 TOKEN : isToBeMade ? Files.createTempDirectory(root, "new").toString() : here(word));
         }
-        if (!isNew && !command.matches("(wal|recover-quorum|members readdress) .*"))
+        if (!isNew && !command.matches("(wal|archive|recover-quorum|members readdress) .*"))
         {
             final int end = arguments.contains("--") ? arguments.indexOf("--") : arguments.size();
             if (!command.matches(".* (-e|--endpoints) .*"))

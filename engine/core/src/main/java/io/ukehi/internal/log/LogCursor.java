@@ -43,7 +43,7 @@ public final class LogCursor implements EntryCursor
     private int nextPosition;
 
     /** Fills the cursor with a run. */
-    void wrap(final DirectBuffer newBuffer, final int newOffset, final int newLength, final int newCount)
+    public void wrap(final DirectBuffer newBuffer, final int newOffset, final int newLength, final int newCount)
     {
         buffer = newBuffer;
         offset = newOffset;

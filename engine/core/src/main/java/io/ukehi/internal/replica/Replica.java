@@ -4,6 +4,7 @@ import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.entry.CommandEntryDecoder;
 import io.ukehi.fencing.FencingTokenState;
+import io.ukehi.internal.archive.ArchiveLink;
 import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.checks.Checks;
 import io.ukehi.internal.consensus.Raft;
@@ -72,6 +73,8 @@ public final class Replica
     private final long replayTo;
     /** Null if this replica has none. */
     ReplicaSnapshots snapshots;
+    /** Null if this replica has none. */
+    private ArchiveFeed archive;
     private long nowNs;
     private boolean isRecovering = true;
     private boolean isStarted;
@@ -138,6 +141,15 @@ public final class Replica
         return this;
     }
 
+    /** Feeds an archiver, and keeps so many bytes of log for it. After {@link #snapshots}, before {@link #start()}. */
+    public Replica archive(final ArchiveLink link, final long backlogLength)
+    {
+        archive = new ArchiveFeed(this, link, backlogLength);
+        snapshots.retention.archive = archive;
+
+        return this;
+    }
+
     /** Passes the directory's record of its cluster to Raft; see {@link Raft#cluster}. Before {@link #start()}. */
     public Replica cluster(final ClusterMemory memory, final ClusterListener operator)
     {
@@ -200,6 +212,10 @@ public final class Replica
             raft.occupied(!catchUp.isUpToDate() || null != snapshots && snapshots.isInTurn(raft));
             raft.deferCommitted(null != snapshots && snapshots.needsRoom());
             reads.onCycle();
+        }
+        if (null != archive)
+        {
+            archive.onCycle(nowNs);
         }
     }
 
@@ -484,6 +500,10 @@ public final class Replica
             try
             {
                 pending.abandon(abandoned);
+                if (null != archive)
+                {
+                    archive.show(nowNs);
+                }
             }
             finally
             {

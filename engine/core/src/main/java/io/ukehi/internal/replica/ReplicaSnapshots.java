@@ -61,7 +61,7 @@ final class ReplicaSnapshots
     private final SkippedSnapshots skipped;
     private final SnapshotTurns turns;
     private final SnapshotRates rates;
-    private final Retention retention;
+    final Retention retention;
     private final CatchUp catchUp;
     /** Whether nobody has set the number of entries between two snapshots. */
     boolean isPolicyDefault;

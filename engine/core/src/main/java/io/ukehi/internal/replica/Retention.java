@@ -15,10 +15,11 @@ import io.ukehi.raft.Role;
  *   one that answers it keeps twice as much, so that a member which has just got a snapshot needs no second one.</li>
  *   <li>An older snapshot stays while it is short, the log continues it, or no other member has the state. In the last
  *   case the log after the previous one stays too, so that a start can do without a damaged newest one.</li>
+ *   <li>A member keeps the log that its archive lacks, up to a limit.</li>
  * </ul>
- * On a tight disk the older snapshots go first. If that is not enough, the member is <b>short of space</b>. It then
- * keeps only what answering members need, and on a full disk not even that. What a user has set stays in any case.
- * Duty-cycle thread.
+ * On a tight disk that log and the older snapshots go first. If that is not enough, the member is <b>short of
+ * space</b>. It then keeps only what answering members need, and on a full disk not even that. What a user has set
+ * stays in any case. Duty-cycle thread.
  */
 final class Retention
 {
@@ -51,6 +52,8 @@ final class Retention
     private long lastAppliedIndex;
     /** Free bytes of the disk at the last look. */
     long freeLength = Long.MAX_VALUE;
+    /** Null if the member has no archive. */
+    ArchiveFeed archive;
 
     Retention(final SnapshotPolicy policy, final SnapshotStore store, final RaftLog log, final CatchUp catchUp)
     {
@@ -64,6 +67,12 @@ final class Retention
     boolean isShortOfSpace()
     {
         return isShortOfSpace;
+    }
+
+    /** Whether the disk has no room for what only others need. */
+    boolean isTight()
+    {
+        return isTight;
     }
 
     /** Whether space is short, and nothing but a new snapshot will change that. */
@@ -155,9 +164,10 @@ final class Retention
 
     private void purge()
     {
-        if (keptFrom > log.firstIndex())
+        final long index = null == archive || isTight ? keptFrom : Math.min(keptFrom, archive.keptFrom());
+        if (index > log.firstIndex())
         {
-            log.purgeTo(keptFrom);
+            log.purgeTo(index);
         }
     }
 

@@ -1,11 +1,11 @@
 package io.ukehi.internal.segment;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
 import io.ukehi.internal.checksum.Crc32c;
 import io.ukehi.internal.storage.StorageFile;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * The first 4096 bytes of a segment. Three sectors of 512 bytes are in use. Each is written as a whole.
@@ -63,6 +63,18 @@ public final class SegmentHeader
     public static void put(
         final Crc32c crc, final MutableDirectBuffer buffer, final long sequence, final long logId, final LogTail before)
     {
+        put(crc, buffer, sequence, logId, before, buffer.capacity());
+    }
+
+    /** Likewise, if the buffer has only the header of a segment of this length. */
+    public static void put(
+        final Crc32c crc,
+        final MutableDirectBuffer buffer,
+        final long sequence,
+        final long logId,
+        final LogTail before,
+        final int length)
+    {
         buffer.putInt(MAGIC_OFFSET, MAGIC, LITTLE_ENDIAN);
         buffer.putInt(VERSION_OFFSET, VERSION, LITTLE_ENDIAN);
         buffer.putInt(HEADER_LENGTH_OFFSET, LENGTH, LITTLE_ENDIAN);
@@ -73,7 +85,7 @@ public final class SegmentHeader
         buffer.putLong(TOKEN_BEFORE_OFFSET, before.token(), LITTLE_ENDIAN);
         buffer.putLong(TIME_BEFORE_OFFSET, before.clusterTimeNs(), LITTLE_ENDIAN);
         buffer.putInt(CRC_BEFORE_OFFSET, before.crc(), LITTLE_ENDIAN);
-        buffer.putInt(SEGMENT_LENGTH_OFFSET, buffer.capacity(), LITTLE_ENDIAN);
+        buffer.putInt(SEGMENT_LENGTH_OFFSET, length, LITTLE_ENDIAN);
         buffer.putInt(CRC_OFFSET, computeCrc(crc, buffer), LITTLE_ENDIAN);
     }
 

@@ -1,10 +1,10 @@
 package io.ukehi.internal.snapshot;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
 import io.ukehi.internal.checksum.Crc32c;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * Describes a snapshot, so that a reader can check that it is complete. The manifest file and the offer that a leader
@@ -58,7 +58,8 @@ public record SnapshotManifest(
     /** Longest manifest in bytes. */
     public static final int MAX_LENGTH = 96 + MAX_MEMBERS_LENGTH;
 
-    static final int FILE_LENGTH = 8192;
+    /** Bytes that a manifest takes in its file, and at the beginning of a backup. */
+    public static final int FILE_LENGTH = 8192;
 
     /** "UKSN". */
     private static final int MAGIC = 0x4E534B55;

@@ -13,8 +13,6 @@ import io.ukehi.internal.cli.common.Output;
 import io.ukehi.internal.client.ClusterIdentities;
 import io.ukehi.internal.http.StatusRequest;
 import io.ukehi.raft.MemberState;
-import org.json.JSONObject;
-
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -27,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.json.JSONObject;
 
 /**
  * Asks the members' HTTP endpoints for their status. An endpoint has the number of the client port, unless it is set to
@@ -52,7 +51,8 @@ final class HttpStatus
      */
     record Answer(
         InetSocketAddress address, String prefix, int groupId, int groupCount, MemberStatus status, boolean isDiskFull,
-        long leaderCommitIndex, String plain, String certificate, String certificateEnd, boolean isCertificateRefused)
+        long leaderCommitIndex, String plain, String certificate, String certificateEnd, boolean isCertificateRefused,
+        ArchiveStatus archive)
     {
     }
 
@@ -98,7 +98,7 @@ final class HttpStatus
                 address, prefix, (int)status.number("groupId"), status.values.optInt("groups", 1), status.member(),
                 status.values.optBoolean("isDiskFull"), status.values.optLong("leaderCommitIndex"), status.plain(),
                 status.values.optString("certificate", null), status.values.optString("certificateEnd", null),
-                status.values.optBoolean("isCertificateRefused"));
+                status.values.optBoolean("isCertificateRefused"), ArchiveStatus.of(status.values));
         }
         catch (final IOException | RuntimeException ignore)
         {

@@ -15,6 +15,7 @@ import io.ukehi.internal.cli.kv.SettleCommand;
 import io.ukehi.internal.cli.kv.TailCommand;
 import io.ukehi.internal.cli.kv.TransactionCommand;
 import io.ukehi.internal.cli.kv.WatchCommand;
+import io.ukehi.internal.cli.offline.ArchiveCommand;
 import io.ukehi.internal.cli.offline.RecoverQuorumCommand;
 import io.ukehi.internal.cli.offline.RestoreCommand;
 import io.ukehi.internal.cli.offline.WalCommand;
@@ -86,6 +87,7 @@ final class RootCommand
         COMMANDS.put("import", ImportCommand.class);
         COMMANDS.put("lock", LockCommand.class);
         COMMANDS.put("backup", BackupCommand.class);
+        COMMANDS.put("archive", ArchiveCommand.class);
         COMMANDS.put("restore", RestoreCommand.class);
         COMMANDS.put("bridge", BridgeCommand.class);
         COMMANDS.put("wal", WalCommand.class);

@@ -10,8 +10,6 @@ import io.ukehi.client.MemberVersions;
 import io.ukehi.internal.cli.common.ClusterCommand;
 import io.ukehi.internal.cli.common.Output;
 import io.ukehi.internal.events.VersionText;
-import picocli.CommandLine.Command;
-
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -20,6 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
 
 /** {@code ukehi status}: asks each member for its status, whether it leads or not. */
 @Command(
@@ -89,6 +88,10 @@ final class StatusCommand extends ClusterCommand
             {
                 object.put("certificateEnd", answer.certificateEnd());
                 object.put("isCertificateRefused", answer.isCertificateRefused());
+            }
+            if (answer.status().nodeId() == member.nodeId() && null != answer.archive())
+            {
+                object.putAll(answer.archive().object());
             }
         }
         return object;

@@ -46,7 +46,7 @@ final class StatusSource implements AutoCloseable
         {
             return answers.stream().flatMap(answer -> Stream.of(
                 answer.isDiskFull() ? "has a full disk: make room for its data directory" : null, answer.plain(),
-                answer.certificate())
+                answer.certificate(), null == answer.archive() ? null : answer.archive().note())
                 .filter(Objects::nonNull).map(note -> String.format("%6d  %s", answer.status().nodeId(), note)))
                 .toList();
         }

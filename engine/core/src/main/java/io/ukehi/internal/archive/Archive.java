@@ -1,0 +1,98 @@
+package io.ukehi.internal.archive;
+
+import io.ukehi.log.StorageException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/**
+ * The histories at a path that a person has named: an archive, the directory of a group in it, or a single history.
+ *
+ * @param groups     the histories of each group that has any, by its id. A lone group counts as group 0.
+ * @param groupCount of the cluster.
+ */
+public record Archive(Path path, SortedMap<Integer, List<History>> groups, int groupCount)
+{
+    private static final Pattern GROUP = Pattern.compile("group-(\\d{1,4})-of-(\\d{1,4})");
+    private static final Pattern IDENTITY = Pattern.compile("[0-9a-f]{16}");
+
+    /** The directory of a group within an archive, with its slash; empty if the cluster has only one group. */
+    static String parentOf(final int groupId, final int groupCount)
+    {
+        return 1 == groupCount ? "" : "group-" + groupId + "-of-" + groupCount + "/";
+    }
+
+    /**
+     * Finds the histories, and reads no file.
+     *
+     * @param identities of the wanted clusters; empty for all.
+     * @throws StorageException if there is none.
+     */
+    public static Archive find(final Path path, final Collection<String> identities) throws IOException
+    {
+        final Path real = path.toRealPath();
+        final ArchiveDirectory directory = new FileArchive(path);
+        final List<String> names = new ArrayList<>();
+        collect(directory, "", names);
+
+        final SortedMap<Integer, List<History>> groups = new TreeMap<>();
+        final Set<Integer> counts = new TreeSet<>();
+        for (final String name : names)
+        {
+            final Path history = real.resolve(name);
+            if (identities.isEmpty() || identities.contains(String.valueOf(history.getFileName())))
+            {
+                final Matcher group = GROUP.matcher(String.valueOf(history.getParent().getFileName()));
+                counts.add(group.matches() ? Integer.parseInt(group.group(2)) : 1);
+                groups.computeIfAbsent(group.matches() ? Integer.parseInt(group.group(1)) : 0, id -> new ArrayList<>())
+                    .add(new History(directory, name));
+            }
+        }
+        if (groups.isEmpty())
+        {
+            throw new StorageException(path + " has no archived files" + (identities.isEmpty() ?
+                ": name the directory of ukehi.archive.dir" : " of the cluster " + String.join(" or ", identities)));
+        }
+        if (counts.size() > 1)
+        {
+            throw new StorageException(
+                path + " has clusters with different numbers of groups: choose one with --cluster");
+        }
+
+        return new Archive(path, groups, counts.iterator().next());
+    }
+
+    private static void collect(final ArchiveDirectory directory, final String name, final List<String> histories)
+        throws IOException
+    {
+        final List<String> names = Objects.requireNonNullElse(directory.list(name), List.of());
+        if (!History.hoursIn(names).isEmpty() || !History.snapshotsIn(names).isEmpty())
+        {
+            histories.add(name);
+            return;
+        }
+        for (final String child : names)
+        {
+            if (GROUP.matcher(child).matches() || IDENTITY.matcher(child).matches())
+            {
+                collect(directory, name.isEmpty() ? child : name + "/" + child, histories);
+            }
+        }
+    }
+
+    /** The groups of the cluster that have no history here. */
+    public List<Integer> missingGroups()
+    {
+        return IntStream.range(0, groupCount).filter(id -> !groups.containsKey(id)).boxed().toList();
+    }
+}

@@ -1,0 +1,40 @@
+package io.ukehi.internal.archive;
+
+import io.ukehi.internal.snapshot.SnapshotHold;
+import io.ukehi.internal.snapshot.SnapshotManifest;
+
+/** All that the duty cycle and the {@link Archiver} know of each other. Neither ever waits for the other. */
+public final class ArchiveLink
+{
+    // The duty cycle writes these.
+
+    /** Of the cluster; 0 until it has one. It is written before the index. */
+    public volatile long identity;
+    /** The last entry that is both committed and in this member's files. */
+    public volatile long committedIndex;
+    public volatile long firstIndex;
+    /** Cluster time of the last applied entry. */
+    public volatile long timeNs;
+    /** For how long the archive has lacked an entry up to the {@link #committedIndex}. */
+    public volatile long lagNs;
+    /** The member's newest snapshot; null if it has none. */
+    public volatile SnapshotManifest snapshot;
+    /** The {@link #end}, if the member's log cannot lead to it. */
+    public volatile ArchiveFile contradicted;
+
+    // The archiver writes these.
+
+    /** The last file that continues the history, as far as this member knows. */
+    public volatile ArchiveFile end = ArchiveFile.ORIGIN;
+    /** Why the archiver cannot go on; null if it can. */
+    public volatile String problem;
+    /** The gaps that this member has reported since its start. */
+    public volatile long gapCount;
+
+    // The archiver asks, and the duty cycle answers.
+
+    /** The archiver wants to copy a snapshot after this index; -1 if it wants none. */
+    public volatile long wantedAfter = -1;
+    /** That snapshot. The archiver closes and clears it. */
+    public volatile SnapshotHold hold;
+}

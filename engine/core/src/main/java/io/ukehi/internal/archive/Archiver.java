@@ -1,0 +1,403 @@
+package io.ukehi.internal.archive;
+
+import io.ukehi.internal.checksum.Crc32c;
+import io.ukehi.internal.os.FileErrors;
+import io.ukehi.internal.segment.LogTail;
+import io.ukehi.internal.segment.SegmentHeader;
+import io.ukehi.internal.snapshot.BackupSource;
+import io.ukehi.internal.snapshot.SnapshotHold;
+import io.ukehi.internal.snapshot.SnapshotManifest;
+import io.ukehi.internal.storage.Storage;
+import io.ukehi.log.StorageException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.agrona.CloseHelper;
+import org.agrona.ErrorHandler;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Copies a member's committed entries, and now and then a snapshot, into an archive. Like the archiver of PostgreSQL it
+ * reads the member's files on a thread of its own, so the archive cannot delay the duty cycle.
+ * <ol>
+ *   <li>Each file of entries continues the {@link ArchiveLink#end} by index and checksum. If the member no longer has
+ *   the next entry, it gives the other members time, and then reports a gap and goes on with a snapshot.</li>
+ *   <li>After any failure it drops its drafts, and begins again from what the directory has.</li>
+ *   <li>Members that share a directory need no lock. One that finds another ahead of it <b>stands by</b>, until the
+ *   archive falls behind. If two write at once, their files overlap, and have the same entries there.</li>
+ * </ol>
+ * It has no thread; a separate thread or the simulator calls {@link #doWork}.
+ */
+public final class Archiver implements AutoCloseable
+{
+    private static final long LOOK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long PUBLISH_LAG_NS = TimeUnit.SECONDS.toNanos(4);
+    private static final long TAKE_OVER_LAG_NS = TimeUnit.SECONDS.toNanos(7);
+    /** Members act at different times, so that one of them sees the other's file. */
+    private static final long STAGGER_NS = TimeUnit.MILLISECONDS.toNanos(300);
+    private static final int STAGGER_STEPS = 5;
+    /** Long enough for another member to take over. */
+    private static final long GAP_WAIT_NS = TimeUnit.SECONDS.toNanos(15);
+
+    /**
+     * The member whose files are copied.
+     *
+     * @param runId differs at each start.
+     */
+    public record Member(
+        long clusterId, int groupId, int groupCount, int id, long runId, Storage log, BackupSource.Files snapshots)
+    {
+    }
+
+    private final Member member;
+    private final ArchiveDirectory directory;
+    private final ArchivePolicy policy;
+    private final ArchiveLink link;
+    private final ErrorHandler errors;
+    private final LogFiles log;
+    private final Pruning pruning;
+    private final long staggerNs;
+    private final LogTail before = new LogTail();
+
+    private long identity;
+    private History history;
+    /** Null before the first look at the history. */
+    private ArchiveFile end;
+    private ArchiveFile newestSnapshot;
+    /** Bytes of entries that this member has published since that snapshot. */
+    private long logLength;
+    private ArchiveDirectory.Draft draft;
+    private int draftLength;
+    private SnapshotCopy copy;
+    private long lookedNs;
+    /** When the end last moved, or the archive last failed. */
+    private long changedNs;
+    private long standingBySinceNs;
+    private boolean isStandingBy;
+    private boolean isResting;
+    /** Whether the member lacks the entry after the end. */
+    private boolean isCutOff;
+    private boolean isEnding;
+
+    public Archiver(
+        final Member member,
+        final ArchiveDirectory directory,
+        final ArchivePolicy policy,
+        final ArchiveLink link,
+        final ErrorHandler errors)
+    {
+        this.member = member;
+        this.directory = directory;
+        this.policy = policy;
+        this.link = link;
+        this.errors = errors;
+        log = new LogFiles(member.log);
+        pruning = new Pruning(policy);
+        staggerNs = member.id % STAGGER_STEPS * STAGGER_NS;
+    }
+
+    /** The member stops, so the next calls of {@link #doWork} publish the remaining entries at once. */
+    public void end()
+    {
+        isEnding = true;
+        isResting = false;
+        lookedNs -= LOOK_INTERVAL_NS;
+    }
+
+    /** Does a short step, and returns work done. Reports a failure once, and tries again each second. */
+    public int doWork(final long nowNs)
+    {
+        final long toIndex = link.committedIndex;
+        if (0 == link.identity || isResting && nowNs - changedNs < LOOK_INTERVAL_NS)
+        {
+            return 0;
+        }
+
+        try
+        {
+            return step(toIndex, nowNs);
+        }
+        catch (final IOException | RuntimeException ex)
+        {
+            close();
+            isResting = true;
+            changedNs = nowNs;
+            final boolean isNew = null == link.problem;
+            link.problem = ex instanceof final IOException ofFile ? FileErrors.explain(ofFile) :
+                ex instanceof StorageException ? ex.getMessage() : ex.toString();
+            if (isNew)
+            {
+                errors.onError(new ArchiveException("member " + member.id + " cannot archive to " +
+                    directory.pathOf("") + ": " + link.problem + ". It tries again each second, and keeps the " +
+                    "entries up to ukehi.archive.backlog", ex));
+            }
+
+            return 0;
+        }
+    }
+
+    private int step(final long toIndex, final long nowNs) throws IOException
+    {
+        if (identity != link.identity)
+        {
+            open(link.identity);
+        }
+        final boolean isLate = isEnding || link.lagNs >= PUBLISH_LAG_NS + staggerNs;
+        if (null == end || isResting || nowNs - lookedNs >= LOOK_INTERVAL_NS || isLate && null != draft && !isCutOff &&
+            log.tail.index() >= toIndex)
+        {
+            look(nowNs);
+        }
+        if (end.equals(link.contradicted))
+        {
+            throw otherLog();
+        }
+        if (end.last() >= toIndex && null == link.hold)
+        {
+            link.problem = null;
+        }
+
+        final long waitNs = TAKE_OVER_LAG_NS + staggerNs;
+        isStandingBy &= !isEnding && (link.lagNs < waitNs || nowNs - standingBySinceNs < waitNs);
+        final int workCount = isStandingBy ? 0 :
+            (isEnding ? 0 : pruning.doWork(history, link.timeNs, nowNs)) + copyEntries(toIndex, isLate, nowNs);
+
+        return workCount + copySnapshot(nowNs);
+    }
+
+    private void open(final long newIdentity) throws IOException
+    {
+        close();
+        history = History.of(directory, Archive.parentOf(member.groupId, member.groupCount), newIdentity);
+        end = null;
+        directory.create(history.name());
+        for (final String name : history.list())
+        {
+            if (name.startsWith(draftPrefix()))
+            {
+                directory.delete(history.nameOf(name));
+            }
+        }
+        pruning.planAgain();
+        identity = newIdentity;
+    }
+
+    private String draftPrefix()
+    {
+        return "draft-" + member.id + "-";
+    }
+
+    private String draftName(final String kind)
+    {
+        return history.nameOf(draftPrefix() + Long.toHexString(member.runId) + "-" + kind);
+    }
+
+    /** Follows the files of other members. It passes no hole that this member can fill. */
+    private void look(final long nowNs) throws IOException
+    {
+        lookedNs = nowNs;
+        final List<String> names = history.list();
+        final List<ArchiveFile> snapshots = History.snapshotsIn(names);
+        onSnapshot(snapshots.isEmpty() ? ArchiveFile.ORIGIN : snapshots.getLast());
+
+        final List<ArchiveFile> files = new ArrayList<>(snapshots);
+        if (null != end)
+        {
+            final String fromHour = end.hour();
+            files.addAll(history.logsOf(
+                History.hoursIn(names).stream().filter(hour -> hour.compareTo(fromHour) >= 0).toList()));
+        }
+        if (null == end || !ArchiveFile.ORIGIN.equals(end) && !files.contains(end))
+        {
+            pruning.planAgain();
+            moveTo(history.newest(names), nowNs);
+        }
+        else
+        {
+            files.sort(ArchiveFile.BY_FIRST);
+            files.forEach(file -> follow(file, nowNs));
+        }
+        isResting = false;
+    }
+
+    private void onSnapshot(final ArchiveFile newest)
+    {
+        if (!newest.equals(newestSnapshot))
+        {
+            newestSnapshot = newest;
+            logLength = 0;
+            pruning.planAgain();
+        }
+    }
+
+    private void follow(final ArchiveFile file, final long nowNs)
+    {
+        if (file.last() > end.last() && (file.first() <= end.last() + 1 || isCutOff))
+        {
+            reportGapBefore(file);
+            moveTo(file, nowNs);
+            standingBySinceNs = isStandingBy ? standingBySinceNs : nowNs;
+            isStandingBy = true;
+            link.problem = null;
+        }
+    }
+
+    private void moveTo(final ArchiveFile file, final long nowNs)
+    {
+        CloseHelper.close(draft);
+        draft = null;
+        end = file;
+        link.end = file;
+        changedNs = nowNs;
+        isCutOff = false;
+    }
+
+    private void reportGapBefore(final ArchiveFile file)
+    {
+        if (file.first() > end.last() + 1 && !ArchiveFile.ORIGIN.equals(end))
+        {
+            link.gapCount++;
+            errors.onError(new ArchiveException("the archive " + history.path() + " lacks entries " +
+                (end.last() + 1) + " to " + (file.first() - 1) + ", and member " + member.id + " no longer has " +
+                "them. It goes on after them, but no restore can reach them. Keep the archive within reach, let all " +
+                "members share it, or raise ukehi.archive.backlog", null));
+        }
+    }
+
+    private IOException otherLog()
+    {
+        return new IOException("the member's log does not lead to " + history.pathOf(end) + ", so the cluster has " +
+            "gone on from older copies of its data. Move all files out of " + history.path() + " to begin anew");
+    }
+
+    private int copyEntries(final long toIndex, final boolean isLate, final long nowNs) throws IOException
+    {
+        if (null == draft && (end.last() >= toIndex || !beginDraft()))
+        {
+            return 0;
+        }
+
+        final boolean hasMore = log.tail.index() < toIndex;
+        if (hasMore)
+        {
+            final int length = log.read(toIndex);
+            draft.write(draftLength, log.window.byteBuffer().slice(0, length));
+            draftLength += length;
+        }
+        if (draftLength < policy.fileLength() && !(isLate && log.tail.index() >= toIndex))
+        {
+            return hasMore ? 1 : 0;
+        }
+
+        final UnsafeBuffer header = new UnsafeBuffer(ByteBuffer.allocate(SegmentHeader.LENGTH));
+        // The file has no sequence and no log id. A restore without a snapshot needs the group and the cluster id.
+        SegmentHeader.put(new Crc32c(), header, member.groupId, member.clusterId, before, draftLength);
+        draft.write(0, header.byteBuffer().clear());
+        final ArchiveFile file = ArchiveFile.of(before.index() + 1, log.tail);
+        draft.publish(history.nameOf(file));
+        logLength += draftLength;
+        moveTo(file, nowNs);
+        link.problem = null;
+
+        // The lag is still that from before this file, so another step now would publish a tiny one.
+        return log.tail.index() < toIndex ? 1 : 0;
+    }
+
+    private boolean beginDraft() throws IOException
+    {
+        final boolean isThere = log.tail.index() == end.last() && log.tail.index() > 0;
+        isCutOff = isCutOff || end.last() + 1 < link.firstIndex || !isThere && !log.seek(end.last());
+        if (isCutOff)
+        {
+            return false;
+        }
+        if (log.tail.crc() != end.crc())
+        {
+            throw otherLog();
+        }
+        before.set(log.tail);
+        draft = directory.draft(draftName("entries"));
+        draftLength = SegmentHeader.LENGTH;
+
+        return true;
+    }
+
+    private int copySnapshot(final long nowNs) throws IOException
+    {
+        final boolean isBaseDue = isCutOff && (ArchiveFile.ORIGIN.equals(end) || nowNs - changedNs >= GAP_WAIT_NS);
+        final SnapshotHold hold = link.hold;
+        if (null == hold)
+        {
+            link.wantedAfter = isBaseDue ? end.last() : isSnapshotDue() ? newestSnapshot.last() : -1;
+
+            return 0;
+        }
+        if (hold.manifest().index() <= newestSnapshot.last())
+        {
+            // Another member was quicker, and may have removed the entries after this snapshot.
+            dropSnapshot();
+
+            return 0;
+        }
+        link.wantedAfter = -1;
+        if (null == copy)
+        {
+            copy = new SnapshotCopy(new BackupSource(member.snapshots, hold), directory, draftName("snapshot"));
+        }
+        if (!isEnding && copy.doWork() > 0)
+        {
+            return 1;
+        }
+
+        // A snapshot after the end would make a gap.
+        final ArchiveFile file = copy.file;
+        if (isEnding || file.last() > end.last() && !isBaseDue)
+        {
+            return 0;
+        }
+        copy.publish(history);
+        dropSnapshot();
+        onSnapshot(file);
+        if (file.last() > end.last())
+        {
+            reportGapBefore(file);
+            moveTo(file, nowNs);
+        }
+
+        return 1;
+    }
+
+    private boolean isSnapshotDue()
+    {
+        final SnapshotManifest own = link.snapshot;
+
+        return !isStandingBy && !isCutOff && null != own && own.index() > newestSnapshot.last() &&
+            policy.isSnapshotDue(own.clusterTimeNs() - newestSnapshot.timeNs(), logLength, own.contentLength());
+    }
+
+    private void dropSnapshot()
+    {
+        link.wantedAfter = -1;
+        final SnapshotHold hold = link.hold;
+        if (null != hold)
+        {
+            hold.close();
+            link.hold = null;
+        }
+        CloseHelper.close(copy);
+        copy = null;
+    }
+
+    /** Drops what is not published. */
+    @Override
+    public void close()
+    {
+        dropSnapshot();
+        CloseHelper.close(draft);
+        draft = null;
+        // The next draft must find its place in the log again.
+        log.tail.set(0, 0, 0, 0, 0);
+    }
+}

@@ -1,0 +1,165 @@
+package io.ukehi.internal.archive;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.agrona.CloseHelper;
+
+/** An archive in a file system. Only the owner can read the files and directories that this creates. */
+public record FileArchive(Path root) implements ArchiveDirectory
+{
+    /** One fsync at the end of a long file would hold back the log's files. */
+    private static final long MAX_UNSYNCED_LENGTH = 32 * 1024 * 1024;
+
+    @Override
+    public List<String> list(final String directory) throws IOException
+    {
+        try (Stream<Path> files = Files.list(root.resolve(directory)))
+        {
+            return files.map(file -> file.getFileName().toString()).sorted().toList();
+        }
+        catch (final NoSuchFileException ignore)
+        {
+            return null;
+        }
+        catch (final UncheckedIOException ex)
+        {
+            throw ex.getCause();
+        }
+    }
+
+    @Override
+    public void create(final String directory) throws IOException
+    {
+        create(root.resolve(directory).toAbsolutePath());
+    }
+
+    private void create(final Path directory) throws IOException
+    {
+        if (!Files.isDirectory(directory))
+        {
+            create(directory.getParent());
+            Files.createDirectories(directory, rights("rwx------"));
+            fsync(directory.getParent());
+        }
+    }
+
+    private FileAttribute<?>[] rights(final String text)
+    {
+        return !root.getFileSystem().supportedFileAttributeViews().contains("posix") ? new FileAttribute<?>[0] :
+            new FileAttribute<?>[]{PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(text))};
+    }
+
+    private static void fsync(final Path directory) throws IOException
+    {
+        try (FileChannel channel = FileChannel.open(directory))
+        {
+            channel.force(true);
+        }
+    }
+
+    @Override
+    public long length(final String name) throws IOException
+    {
+        return Files.size(root.resolve(name));
+    }
+
+    @Override
+    public InputStream open(final String name) throws IOException
+    {
+        return Files.newInputStream(root.resolve(name));
+    }
+
+    @Override
+    public Draft draft(final String name) throws IOException
+    {
+        final Path file = root.resolve(name);
+        Files.deleteIfExists(file);
+
+        return new FileDraft(file, FileChannel.open(
+            file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), rights("rw-------")));
+    }
+
+    @Override
+    public void delete(final String name) throws IOException
+    {
+        try
+        {
+            Files.deleteIfExists(root.resolve(name));
+        }
+        catch (final DirectoryNotEmptyException ignore)
+        {
+            // It has files that are not ours, or that another member has just written.
+        }
+    }
+
+    @Override
+    public String pathOf(final String name)
+    {
+        return root.resolve(name).toString();
+    }
+
+    private final class FileDraft implements Draft
+    {
+        private final Path file;
+        private final FileChannel channel;
+        private long unsyncedLength;
+
+        FileDraft(final Path file, final FileChannel channel)
+        {
+            this.file = file;
+            this.channel = channel;
+        }
+
+        @Override
+        public void write(final long position, final ByteBuffer bytes) throws IOException
+        {
+            unsyncedLength += bytes.remaining();
+            for (long at = position; bytes.hasRemaining();)
+            {
+                at += channel.write(bytes, at);
+            }
+            if (unsyncedLength >= MAX_UNSYNCED_LENGTH)
+            {
+                unsyncedLength = 0;
+                channel.force(false);
+            }
+        }
+
+        @Override
+        public void publish(final String name) throws IOException
+        {
+            channel.force(false);
+            channel.close();
+
+            final Path target = root.resolve(name).toAbsolutePath();
+            if (!Files.exists(target))
+            {
+                // If the draft's directory has vanished, this must not create it again.
+                Files.size(file);
+                create(target.getParent());
+                Files.move(file, target, StandardCopyOption.ATOMIC_MOVE);
+            }
+            fsync(target.getParent());
+        }
+
+        @Override
+        public void close()
+        {
+            CloseHelper.quietCloseAll(channel, () -> Files.deleteIfExists(file));
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package io.ukehi.internal.archive;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/**
+ * The files of one group of one cluster in an archive. Their directory has the cluster's identity as its name, so a
+ * restored cluster overwrites nothing. Files of entries may overlap, because several members may write them.
+ *
+ * @param name of the directory, within the archive.
+ */
+public record History(ArchiveDirectory directory, String name)
+{
+    /** @param parent the directory of the group, with its slash; empty if there is only one group. */
+    static History of(final ArchiveDirectory directory, final String parent, final long identity)
+    {
+        return new History(directory, parent + HexFormat.of().toHexDigits(identity));
+    }
+
+    public String path()
+    {
+        return directory.pathOf(name);
+    }
+
+    public String pathOf(final ArchiveFile file)
+    {
+        return directory.pathOf(nameOf(file));
+    }
+
+    String nameOf(final ArchiveFile file)
+    {
+        return nameOf(file.name());
+    }
+
+    String nameOf(final String file)
+    {
+        return name.isEmpty() ? file : name + "/" + file;
+    }
+
+    /** The snapshots, the hours and the drafts. */
+    List<String> list() throws IOException
+    {
+        final List<String> names = directory.list(name);
+        if (null == names)
+        {
+            throw new IOException(path() + " has vanished. Mount it again, or create it empty to begin anew");
+        }
+
+        return names;
+    }
+
+    /** The snapshots among the names of {@link #list()}, the oldest first. */
+    static List<ArchiveFile> snapshotsIn(final List<String> names)
+    {
+        return names.stream().map(ArchiveFile::parse).filter(file -> null != file && file.isSnapshot()).toList();
+    }
+
+    static List<String> hoursIn(final List<String> names)
+    {
+        return names.stream().filter(ArchiveFile::isHour).toList();
+    }
+
+    /** The files of entries in some hours, by their first entries. */
+    List<ArchiveFile> logsOf(final List<String> hours) throws IOException
+    {
+        final List<ArchiveFile> logs = new ArrayList<>();
+        for (final String hour : hours)
+        {
+            // Another member may have removed the hour meanwhile.
+            Objects.requireNonNullElse(directory.list(nameOf(hour)), List.<String>of()).stream()
+                .map(ArchiveFile::parse).filter(file -> null != file && !file.isSnapshot()).forEach(logs::add);
+        }
+        logs.sort(ArchiveFile.BY_FIRST);
+
+        return logs;
+    }
+
+    /** The file that reaches furthest; the origin if there is none. */
+    ArchiveFile newest(final List<String> names) throws IOException
+    {
+        List<ArchiveFile> logs = List.of();
+        for (final String hour : hoursIn(names).reversed())
+        {
+            logs = logs.isEmpty() ? logsOf(List.of(hour)) : logs;
+        }
+
+        return Stream.concat(logs.stream(), snapshotsIn(names).stream())
+            .max(Comparator.comparingLong(ArchiveFile::last)).orElse(ArchiveFile.ORIGIN);
+    }
+
+    /** Lists all files, and reads none. */
+    public Contents contents() throws IOException
+    {
+        final List<String> names = list();
+
+        return new Contents(this, snapshotsIn(names), logsOf(hoursIn(names)));
+    }
+}

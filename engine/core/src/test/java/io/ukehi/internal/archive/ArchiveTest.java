@@ -1,0 +1,288 @@
+package io.ukehi.internal.archive;
+
+import io.ukehi.internal.log.LogConfig;
+import io.ukehi.internal.log.LogCursor;
+import io.ukehi.internal.log.SegmentedLog;
+import io.ukehi.internal.raft.EntryType;
+import io.ukehi.internal.storage.FileStorage;
+import io.ukehi.internal.storage.ReadOnlyStorage;
+import io.ukehi.log.Durability;
+import io.ukehi.log.StorageException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** An archiver between a real log and real files, in simulated time. */
+class ArchiveTest
+{
+    private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final int MAX_PAYLOAD_LENGTH = 600 * 1024;
+
+    @TempDir
+    private Path root;
+    private final List<String> errors = new ArrayList<>();
+    private final List<AutoCloseable> opened = new ArrayList<>();
+    private long nowNs;
+
+    /** A log, with what the duty cycle would tell its archiver. */
+    private final class Member
+    {
+        final ArchiveLink link = new ArchiveLink();
+        final SegmentedLog log;
+        final Archiver archiver;
+        /** Tells the entries of this log from those of another. */
+        byte filling;
+
+        Member(final int id, final int fileLength)
+        {
+            final Path data = root.resolve("node-" + id);
+            final FileStorage storage = FileStorage.open(data);
+            log = SegmentedLog.open(storage, new LogConfig().segmentLength(1024 * 1024)
+                .maxPayloadLength(MAX_PAYLOAD_LENGTH).durability(Durability.ASYNC).logId(id), () -> nowNs);
+            archiver = new Archiver(
+                new Archiver.Member(0, 0, 1, id, id, new ReadOnlyStorage(data), name -> InputStream.nullInputStream()),
+                new FileArchive(root.resolve("archive")), new ArchivePolicy(0, 0, 0, fileLength), link,
+                error -> errors.add(error.getMessage()));
+            opened.addAll(List.of(archiver, log, storage));
+            link.identity = 7;
+        }
+
+        Member append(final int count, final int length)
+        {
+            final UnsafeBuffer payload = new UnsafeBuffer(new byte[length]);
+            payload.setMemory(0, length, filling);
+            for (final long last = log.lastIndex() + count; log.durableIndex() < last; log.flusher().doWork())
+            {
+                if (log.lastIndex() < last)
+                {
+                    log.append(EntryType.COMMAND, 1, log.lastIndex(), log.lastIndex() + 1, payload, 0, length);
+                }
+                log.flush();
+            }
+            link.committedIndex = log.lastIndex();
+
+            return this;
+        }
+
+        /** Lets the archiver work as if its entries had waited for so long. */
+        Member work(final int lagSeconds)
+        {
+            link.lagNs = lagSeconds * SECOND_NS;
+            nowNs += SECOND_NS;
+            while (archiver.doWork(nowNs) > 0)
+            {
+                nowNs++;
+            }
+
+            return this;
+        }
+    }
+
+    @AfterEach
+    void close()
+    {
+        CloseHelper.closeAll(opened);
+    }
+
+    private Contents contents() throws IOException
+    {
+        return Archive.find(root.resolve("archive"), List.of()).groups().get(0).getFirst().contents();
+    }
+
+    private Path pathOf(final int number) throws IOException
+    {
+        return Path.of(contents().history().pathOf(contents().logs().get(number)));
+    }
+
+    private List<String> ranges() throws IOException
+    {
+        return contents().logs().stream().map(log -> log.first() + "-" + log.last()).toList();
+    }
+
+    private List<Integer> checksums() throws IOException
+    {
+        final List<Integer> checksums = new ArrayList<>();
+        final Entries entries = contents().spans().getFirst().entriesAfter(ArchiveFile.ORIGIN);
+        for (final LogCursor run = new LogCursor(); entries.next(run);)
+        {
+            while (run.next())
+            {
+                checksums.add(run.frameCrc());
+            }
+        }
+
+        return checksums;
+    }
+
+    private static List<Integer> checksumsOf(final SegmentedLog log)
+    {
+        return LongStream.rangeClosed(1, log.lastIndex()).mapToObj(log::frameCrcAt).toList();
+    }
+
+    private Member threeFiles()
+    {
+        return new Member(1, 1 << 20).append(3, 100).work(6).append(3, 100).work(6).append(3, 100).work(6);
+    }
+
+    @Test
+    void shouldCopyShortAndLongEntriesOfSeveralSegments() throws IOException
+    {
+        final Member member = new Member(1, 700 * 1024).append(20, 0).append(3, MAX_PAYLOAD_LENGTH).append(20, 30_001);
+
+        assertEquals(checksumsOf(member.work(6).log), checksums());
+        assertTrue(ranges().size() > 1);
+        assertEquals(List.of(), contents().damage());
+    }
+
+    @Test
+    void shouldPublishOnlyCommittedEntriesWhenTheyHaveWaitedOrTheMemberStops() throws IOException
+    {
+        final Member member = new Member(1, 1 << 20).append(9, 100);
+        member.link.committedIndex = 5;
+        assertEquals(0, member.work(3).link.end.last());
+        assertEquals(5, member.work(6).link.end.last());
+
+        member.link.committedIndex = 8;
+        member.archiver.end();
+        member.work(0);
+        assertEquals(List.of("1-5", "6-8"), ranges());
+    }
+
+    @Test
+    void shouldLetOnlyTheOwnerRead() throws IOException
+    {
+        threeFiles();
+        try (Stream<Path> files = Files.walk(root.resolve("archive")))
+        {
+            for (final Path file : files.toList())
+            {
+                assertEquals(Files.isDirectory(file) ? "rwx------" : "rw-------",
+                    PosixFilePermissions.toString(Files.getPosixFilePermissions(file)), file::toString);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 40, 4096, 4300, 4551})
+    void shouldNameAFileWithAFlippedBit(final int offset) throws IOException
+    {
+        threeFiles();
+        final byte[] bytes = Files.readAllBytes(pathOf(1));
+        bytes[offset] ^= 1;
+        Files.write(pathOf(1), bytes);
+
+        assertEquals(1, contents().damage().size());
+        assertTrue(contents().damage().getFirst().startsWith(pathOf(1) + " is damaged"));
+        assertEquals(
+            contents().damage().getFirst(), assertThrows(StorageException.class, this::checksums).getMessage());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 4096, 4096 + 152})
+    void shouldNameAFileThatIsCutOff(final int length) throws IOException
+    {
+        threeFiles();
+        Files.write(pathOf(2), Arrays.copyOf(Files.readAllBytes(pathOf(2)), length));
+
+        assertTrue(contents().damage().getFirst().startsWith(pathOf(2) + " is damaged"));
+    }
+
+    @Test
+    void shouldNameTheEntriesOfAMissingFile() throws IOException
+    {
+        threeFiles();
+        Files.delete(pathOf(1));
+        assertEquals(
+            List.of("entries 4 to 6 are missing, between " + pathOf(0) + " and " + pathOf(1)), contents().gaps());
+        assertEquals(3, contents().spans().getLast().end().last());
+
+        Files.delete(pathOf(0));
+        assertEquals(List.of("the snapshot or the entries before " + pathOf(0) + " are missing"), contents().gaps());
+    }
+
+    @Test
+    void shouldReadEachEntryOnceWhenFilesOverlap() throws IOException
+    {
+        final Member first = new Member(1, 1 << 20).append(5, 100).work(6);
+        final Path aside = Files.move(pathOf(0), root.resolve(pathOf(0).getFileName()));
+        final Member second = new Member(2, 1 << 20).append(3, 100).work(6).append(6, 100).work(6);
+        Files.move(aside, pathOf(0).resolveSibling(aside.getFileName()));
+
+        assertEquals(List.of("1-3", "1-5", "4-9"), ranges());
+        assertEquals(checksumsOf(second.log), checksums());
+        assertEquals(List.of(), contents().damage());
+        assertEquals(9, first.work(0).link.end.last());
+    }
+
+    @Test
+    void shouldStandByUntilTheArchiveFallsBehind() throws IOException
+    {
+        final Member second = new Member(2, 1 << 20).append(9, 100).work(0);
+        new Member(1, 1 << 20).append(5, 100).work(6);
+        IntStream.range(0, 10).forEach(i -> second.work(6));
+        assertEquals(List.of("1-5"), ranges());
+
+        second.work(8);
+        assertEquals(List.of("1-5", "6-9"), ranges());
+    }
+
+    @Test
+    void shouldNotContinueAnotherLogOfTheSameCluster() throws IOException
+    {
+        threeFiles();
+        final Member other = new Member(2, 1 << 20);
+        other.filling = 1;
+        other.append(12, 100).work(6).work(6);
+
+        assertEquals(3, ranges().size());
+        assertEquals(1, errors.size());
+        assertTrue(errors.getFirst().contains("does not lead to " + pathOf(2)), errors::toString);
+
+        final Path aside = Files.move(pathOf(0).getParent(), root.resolve("aside"));
+        other.work(6);
+        try (Stream<Path> files = Files.list(aside))
+        {
+            final Path old = files.sorted().findFirst().orElseThrow();
+            Files.move(old, pathOf(0).resolveSibling(old.getFileName()));
+        }
+        assertEquals(List.of("1-3", "1-12"), ranges());
+        assertTrue(contents().damage().getFirst().contains("differ in entry 3"));
+    }
+
+    @Test
+    void shouldWaitForAnArchiveThatHasVanished() throws IOException
+    {
+        final Member member = threeFiles().append(2, 100).work(0);
+        Files.move(root.resolve("archive"), root.resolve("away"));
+        member.work(6).work(6);
+        assertFalse(Files.exists(root.resolve("archive")));
+        assertEquals(1, errors.size());
+        assertTrue(member.link.problem.contains("has vanished"));
+
+        Files.move(root.resolve("away"), root.resolve("archive"));
+        assertNull(member.work(6).link.problem);
+        assertEquals(checksumsOf(member.log), checksums());
+    }
+}

@@ -1,0 +1,108 @@
+package io.ukehi.node;
+
+import io.ukehi.internal.archive.ArchiveLink;
+import io.ukehi.internal.archive.ArchivePolicy;
+import io.ukehi.internal.archive.Archiver;
+import io.ukehi.internal.archive.FileArchive;
+import io.ukehi.internal.events.ErrorLog;
+import io.ukehi.internal.http.Metrics;
+import io.ukehi.internal.storage.ReadOnlyStorage;
+import io.ukehi.internal.thread.NodeThread;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/** Runs a node's archiver on a thread of its own, and shows how far it is. */
+final class NodeArchive implements AutoCloseable
+{
+    private static final long IDLE_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** An archive that hangs must not keep a member from stopping. */
+    private static final long END_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final double NS_PER_SECOND = 1e9;
+
+    final ArchiveLink link = new ArchiveLink();
+
+    private final NodeContext context;
+    private NodeThread thread;
+    private volatile boolean isEnding;
+    private volatile boolean isGivenUp;
+
+    NodeArchive(final NodeContext context)
+    {
+        this.context = context;
+    }
+
+    void start(final String threadName, final ErrorLog errors)
+    {
+        final Archiver archiver = new Archiver(
+            new Archiver.Member(
+                context.clusterId(), context.groupId(), context.groups(), context.memberId(),
+                ThreadLocalRandom.current().nextLong(), new ReadOnlyStorage(Path.of(context.dataDirectoryName())),
+                NodeBackup.snapshotFiles(context)),
+            new FileArchive(Path.of(context.archiveDirectoryName()).toAbsolutePath()),
+            new ArchivePolicy(context.archiveRetentionNs(), context.archiveLength(), context.archiveBacklog(),
+                ArchivePolicy.FILE_LENGTH_DEFAULT),
+            link, error ->
+            {
+                if (!isGivenUp)
+                {
+                    errors.onError(error);
+                }
+            });
+        thread = new NodeThread(() -> run(archiver), threadName + "-archive");
+        thread.start();
+    }
+
+    private void run(final Archiver archiver)
+    {
+        try (archiver)
+        {
+            while (!isEnding)
+            {
+                if (0 == archiver.doWork(System.nanoTime()))
+                {
+                    LockSupport.parkNanos(IDLE_NS);
+                }
+            }
+            archiver.end();
+            while (!isGivenUp && archiver.doWork(System.nanoTime()) > 0)
+            {
+                Thread.onSpinWait();
+            }
+        }
+    }
+
+    /** Any thread. */
+    void describe(final Map<String, Object> status)
+    {
+        status.put("archivedIndex", link.end.last());
+        status.put("archiveLagSeconds", TimeUnit.NANOSECONDS.toSeconds(link.lagNs));
+        status.put("archiveGapCount", link.gapCount);
+        status.put("archiveProblem", link.problem);
+    }
+
+    /** Any thread. */
+    void measure(final Metrics metrics)
+    {
+        metrics.gauge("ukehi_archive_index", "Newest index in the archive", link.end.last());
+        metrics.gauge("ukehi_archive_lag_seconds",
+            "Age of the oldest committed entry that the archive lacks", link.lagNs / NS_PER_SECOND);
+        metrics.counter("ukehi_archive_gaps", "Gaps in the archive that this member could not fill", link.gapCount);
+    }
+
+    /** Archives the last entries, after the duty cycle has ended. */
+    @Override
+    public void close()
+    {
+        isEnding = true;
+        LockSupport.unpark(thread);
+        final long beganNs = System.nanoTime();
+        while (null != thread && thread.isAlive() && System.nanoTime() - beganNs < END_TIMEOUT_NS)
+        {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+        }
+        isGivenUp = true;
+    }
+}

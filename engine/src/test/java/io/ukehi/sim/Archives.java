@@ -1,0 +1,203 @@
+package io.ukehi.sim;
+
+import io.ukehi.internal.archive.ArchivePolicy;
+import io.ukehi.internal.replica.Replica;
+import io.ukehi.internal.replica.SnapshotPolicy;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * A small simulation of three members that share an archive, which is absent, full, failing or hanging at times.
+ * Members lose power or their network meanwhile. Then a second cluster uses the same archive. {@link ArchiveRules}
+ * judges each step.
+ */
+final class Archives
+{
+    static final long STEP_NS = 50 * SimSettings.MS;
+    static final int SECOND_STEPS = 20;
+    static final int SIZE = 3;
+    /** Only its state machine and its policy for snapshots are used. */
+    static final RebootSettings MACHINE = new RebootSettings(
+        SIZE, RebootSettings.SEGMENT, 0, 0, 0, SnapshotPolicy.ENTRIES_DEFAULT, true, false, false, null, false);
+
+    /** A run spans minutes, so only one of this many seeds has one. */
+    private static final int SEEDS_PER_RUN = 50;
+    private static final int SEGMENT = RebootSettings.SEGMENT;
+    /** The run passes the end of an hour, at which the archive begins another directory. */
+    private static final long START_NS = TimeUnit.MINUTES.toNanos(59);
+
+    private enum Fault
+    {
+        ABSENT, FULL, FAILING, HANGING, ONE_HANGING, POWER_CUT, LEADER_CUT_OFF
+    }
+
+    final List<ArchiveMember> members = new ArrayList<>();
+    final ArchiveRules rules = new ArchiveRules(this);
+    final ArchivePolicy policy;
+    final SimArchive archive;
+    /** Of each member's disk. */
+    final long capacity;
+    long identity;
+
+    private final long seed;
+    private final SimRandom random;
+    private final UnsafeBuffer command = new UnsafeBuffer(new byte[RebootSettings.MAX_PAYLOAD_LENGTH]);
+    private final StringBuilder story = new StringBuilder();
+    private int steps;
+    private boolean isLoaded = true;
+
+    Archives(final long seed)
+    {
+        this.seed = seed;
+        random = new SimRandom(seed).split(13);
+        policy = new ArchivePolicy(
+            random.nextBoolean() ? 0 : TimeUnit.SECONDS.toNanos(random.between(10, 60)),
+            random.nextBoolean() ? 0 : random.between(8, 64) * SEGMENT,
+            (random.nextBoolean() ? 1000 : 12) * SEGMENT,
+            random.between(SEGMENT / 4, 4 * SEGMENT));
+        capacity = 0 == random.nextInt(4) ? 40 * SEGMENT : SimDisk.UNBOUNDED;
+        archive = new SimArchive(random.split(0), rules);
+    }
+
+    /** Runs one seed, also for a {@link MutantHunt}. */
+    static void simulate(final long seed)
+    {
+        new Archives(seed).run();
+    }
+
+    /** @throws Violation if a rule is broken. */
+    void run()
+    {
+        if (SEEDS_PER_RUN / 2 != seed % SEEDS_PER_RUN)
+        {
+            return;
+        }
+        try
+        {
+            live(random.between(3, 6));
+            live(0);
+        }
+        catch (final IOException | RuntimeException | AssertionError thrown)
+        {
+            members.forEach(member -> say(member.toString()));
+            throw thrown instanceof Violation violation ? violation : new Violation(thrown.toString(), thrown);
+        }
+    }
+
+    /** The life of one cluster. */
+    private void live(final int faultCount) throws IOException
+    {
+        say("cluster " + ++identity + " begins");
+        rules.onNewCluster();
+        members.clear();
+        IntStream.rangeClosed(1, SIZE).forEach(id -> members.add(new ArchiveMember(this, id, random.split(id))));
+        members.forEach(ArchiveMember::start);
+        isLoaded = true;
+        pass(10);
+        for (int i = 0; i < faultCount; i++)
+        {
+            final Fault first = begin();
+            pass(random.between(1, 20));
+            say(random.nextBoolean() ? begin() + " joins " + first : first + " goes on");
+            pass(random.between(1, 20));
+            heal();
+            pass(random.between(0, 15));
+        }
+        if (faultCount > 0)
+        {
+            pass(30);
+            checkTakeOver();
+        }
+        isLoaded = false;
+        pass(11);
+        rules.checkEnd();
+    }
+
+    /** The archive stays within ten seconds even if the member that writes it is lost. */
+    private void checkTakeOver()
+    {
+        final ArchiveMember lost = members.get(random.nextInt(SIZE));
+        say(lost + " is lost");
+        lost.losePower();
+        for (int second = 0; second < 15; second++)
+        {
+            pass(1);
+            rules.checkLag();
+        }
+    }
+
+    private Fault begin()
+    {
+        final Fault fault = Fault.values()[random.nextInt(Fault.values().length)];
+        final ArchiveMember member = members.get(random.nextInt(SIZE));
+        say(fault + ", " + member);
+        switch (fault)
+        {
+            case ABSENT -> archive.isAbsent = true;
+            case FULL -> archive.isFull = true;
+            case FAILING -> archive.failureRate = 0.05;
+            case HANGING -> members.forEach(each -> each.isHanging = true);
+            case ONE_HANGING -> member.isHanging = true;
+            case POWER_CUT -> Stream.of(member).filter(up -> null != up.replica).forEach(ArchiveMember::losePower);
+            case LEADER_CUT_OFF -> members.forEach(each -> each.isCutOff = each.isLeader());
+        }
+        rules.onFault(Fault.POWER_CUT == fault || Fault.LEADER_CUT_OFF == fault);
+
+        return fault;
+    }
+
+    private void heal()
+    {
+        say("all is well");
+        archive.isAbsent = false;
+        archive.isFull = false;
+        archive.failureRate = 0;
+        for (final ArchiveMember member : members)
+        {
+            member.isHanging = false;
+            member.isCutOff = false;
+            if (null == member.replica)
+            {
+                member.start();
+            }
+        }
+    }
+
+    private void pass(final int seconds)
+    {
+        for (int i = 0; i < seconds * SECOND_STEPS; i++)
+        {
+            steps++;
+            members.forEach(member -> member.step(steps));
+        }
+    }
+
+    void offerLoad(final Replica leader)
+    {
+        if (isLoaded)
+        {
+            leader.propose(command, 0, random.between(16, command.capacity()));
+        }
+    }
+
+    long timeNs()
+    {
+        return START_NS + steps * STEP_NS;
+    }
+
+    void say(final String text)
+    {
+        story.append("\n  ").append(steps * STEP_NS / SimSettings.MS).append(" ms: ").append(text);
+    }
+
+    /** What has happened, for a failure. */
+    String describe()
+    {
+        return "seed " + seed + ", " + policy + ", disks of " + capacity + story;
+    }
+}

@@ -1,0 +1,26 @@
+package io.ukehi.internal.cli.offline;
+
+import io.ukehi.internal.archive.Archive;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import picocli.CommandLine.Option;
+
+/** The options of every command that reads an archive. */
+final class ArchiveOptions
+{
+    @Option(
+        names = "--cluster",
+        paramLabel = "HEX",
+        split = ",",
+        description = "Reads only the history of the cluster with this identity, as after a restore. With several " +
+            "groups, name one for each group.")
+    private List<String> identities = new ArrayList<>();
+
+    Archive find(final Path path) throws IOException
+    {
+        return Archive.find(path, identities.stream().map(text -> text.strip().toLowerCase(Locale.ROOT)).toList());
+    }
+}
