@@ -95,7 +95,8 @@ class ArchitectureTest
         "internal.snapshot,     'log internal.storage', 'agrona'",
         "internal.inspect,      'log internal.storage internal.segment internal.log internal.raft', 'agrona'",
         "internal.backup,       'internal.snapshot', ''",
-        "internal.archive,      'log internal.storage internal.segment internal.log internal.snapshot', 'agrona'",
+        "internal.archive,      'log internal.storage internal.segment internal.log internal.snapshot " +
+            "internal.backup internal.raft', 'agrona'",
         "internal.raft,         'raft', 'agrona'",
         "internal.consensus,    'fencing raft internal.raft', 'agrona'",
         "internal.statemachine, 'once raft statemachine internal.raft codecs.entry', 'agrona'",

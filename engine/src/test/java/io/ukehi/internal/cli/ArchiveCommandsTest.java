@@ -1,10 +1,17 @@
 package io.ukehi.internal.cli;
 
 import io.ukehi.Await;
+import io.ukehi.internal.cli.common.Output;
+import io.ukehi.internal.inspect.WalReader;
 import io.ukehi.internal.os.FreePorts;
+import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.raft.EntryType;
+import io.ukehi.internal.raft.Terms;
 import io.ukehi.kv.KvCodec;
+import io.ukehi.kv.KvReplyDecoder;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.node.NodeContext;
+import io.ukehi.node.NodeCounters;
 import io.ukehi.node.UkehiGroups;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -12,11 +19,15 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.json.JSONObject;
@@ -28,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The commands for an archive, with embedded members that write one. */
@@ -139,6 +151,133 @@ class ArchiveCommandsTest
         IoUtil.delete(Path.of(archive(), "group-1-of-2").toFile(), false);
         assertEquals(1, run("archive", archive()));
         assertTrue(printed.contains("no history of the groups [1]"), printed);
+    }
+
+    private int restore(final String directory, final String... more)
+    {
+        return run(Stream.concat(Stream.of("restore", archive(), "--members", members, "--member", "1", "--directory",
+            root.resolve(directory).toString()), Stream.of(more)).toArray(String[]::new));
+    }
+
+    private String get(final int group, final String key)
+    {
+        final UnsafeBuffer command = new UnsafeBuffer(new byte[1024]);
+        final int length = KvCodec.encodeGet(command, 0, new UnsafeBuffer(key.getBytes(UTF_8)), 0, key.length());
+        final byte[] bytes = groups.group(group).submit(command, 0, length).join().reply();
+        final KvReplyDecoder reply = new KvReplyDecoder();
+        assertTrue(reply.wrap(new UnsafeBuffer(bytes), 0, bytes.length));
+
+        return new String(bytes, reply.valueOffset(), reply.valueLength(), UTF_8);
+    }
+
+    /** Cluster time may differ from the wall clock a little. */
+    private static String pause() throws InterruptedException
+    {
+        Thread.sleep(200);
+        final Instant now = Instant.now();
+        Thread.sleep(200);
+
+        return now.toString();
+    }
+
+    @Tag("long")
+    @Test
+    void shouldRestoreAllGroupsToATimeAndBeginAnotherHistory() throws Exception
+    {
+        launch("data", 2, context -> context.clusterId(77));
+        put(0, "a", "good");
+        put(1, "b", "good");
+        final String time = pause();
+        put(0, "a", "bad");
+        put(1, "b", "bad");
+        close();
+        final List<Path> files = files(".seg");
+
+        assertEquals(1, restore("new", "--to", "3"));
+        assertTrue(printed.contains("each group has its own indexes"), printed);
+        assertEquals(0, restore("new", "--to", time, "--to", "1=latest"), () -> printed);
+        assertTrue(printed.matches("(?s).*last command is entry .*agood.*bbad.*begins with the state.*"), printed);
+        launch("new", 2, context -> context.clusterId(77));
+        assertEquals(List.of("good", "bad"), List.of(get(0, "a"), get(1, "b")));
+        close();
+
+        assertEquals(List.of(), errors);
+        assertEquals(0, run("archive", archive()), () -> printed);
+        assertTrue(files(".seg").containsAll(files));
+        assertEquals(1, restore("third", "--to", time));
+        assertTrue(printed.contains("histories of several clusters"), printed);
+    }
+
+    @Tag("long")
+    @Test
+    void shouldRestoreFromASnapshotForAClusterThatAMemberCanJoin() throws Exception
+    {
+        launch("data", 1, context -> context.archiveDirectoryName(null).snapshotEntries(5).snapshotTailEntries(0)
+            .snapshotLagEntries(0).snapshotLogPercent(0));
+        while (groups.group(0).counter(NodeCounters.Kind.FIRST_INDEX) <= 1)
+        {
+            put(0, "long", "x".repeat(200_000));
+        }
+        close();
+        launch("data", 1, context -> context);
+        put(0, "a", "first");
+        Await.await(() -> status().optLong("archivedIndex") > 0);
+        assertEquals(0, run("rules-version", "hold", "-e", "1=localhost:" + ports[1]), () -> printed);
+        final long index = put(0, "a", "good");
+        put(0, "a", "bad");
+        close();
+
+        assertEquals(1, restore("new", "--to", "1"));
+        assertTrue(printed.matches("(?s).*index 1 is not covered.*covers entries \\d+ to .*"), printed);
+        assertEquals(0, restore("new", "--to", Long.toString(index), "--dry-run"));
+        assertFalse(Files.exists(root.resolve("new")));
+        assertEquals(0, restore("new", "--to", Long.toString(index), "--output", "json"), () -> printed);
+        final String identity = new JSONObject(printed.lines().toList().getLast()).getString("clusterIdentity");
+        assertEquals(1, restore("other", "--to", "latest", "--identity", identity));
+        assertTrue(printed.contains("had other entries"), printed);
+        assertEquals(0, restore("other", "--to", Long.toString(index), "--identity", identity), () -> printed);
+
+        // A member that joins learns the identity from whichever configuration it gets first.
+        try (WalReader log = WalReader.open(root.resolve("new")))
+        {
+            final List<String> identities = new ArrayList<>();
+            while (log.next())
+            {
+                final DirectBuffer payload = log.entry().payload();
+                if (EntryType.CONFIGURATION == log.entry().type())
+                {
+                    identities.add(Output.hex(Configuration.decode(payload, 0, payload.capacity()).identity()));
+                }
+            }
+            assertEquals(Set.of(identity), Set.copyOf(identities));
+        }
+        launch("new", 1, context -> context);
+        assertEquals(List.of("good", "x".repeat(200_000)), List.of(get(0, "a"), get(0, "long")));
+        assertTrue(groups.group(0).term() > Terms.SKIPPED);
+        assertEquals(1, groups.group(0).counter(NodeCounters.Kind.RULES_VERSION_HELD));
+        assertEquals(List.of(), errors);
+    }
+
+    @Test
+    void shouldRestoreNothingWhenAFileIsDamagedOrMissing() throws IOException
+    {
+        for (int i = 0; i < 3; i++)
+        {
+            launch("data", 1, context -> context);
+            put(0, "a", "b");
+            close();
+        }
+        final List<Path> files = files(".seg");
+        Files.write(files.get(1), new byte[1], StandardOpenOption.APPEND);
+        assertEquals(1, restore("new", "--to", "latest"));
+        assertTrue(printed.contains(files.get(1) + " is damaged"), printed);
+
+        Files.delete(files.get(1));
+        assertEquals(1, restore("new", "--to", "latest"));
+        assertTrue(printed.contains("are missing, between " + files.get(0) + " and " + files.get(2)), printed);
+        assertEquals(1, restore("new"));
+        assertTrue(printed.contains("add --to"), printed);
+        assertFalse(Files.exists(root.resolve("new")));
     }
 
     @Tag("long")

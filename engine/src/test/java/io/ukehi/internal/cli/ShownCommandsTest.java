@@ -147,6 +147,10 @@ class ShownCommandsTest
 
     private String here(final String word) throws IOException
     {
+        if (word.startsWith("2030-"))
+        {
+            return "latest";
+        }
         if ("/mnt/archive".equals(word))
         {
             return root.resolve("archive").toString();

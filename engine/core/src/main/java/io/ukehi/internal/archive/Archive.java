@@ -61,7 +61,8 @@ public record Archive(Path path, SortedMap<Integer, List<History>> groups, int g
         if (groups.isEmpty())
         {
             throw new StorageException(path + " has no archived files" + (identities.isEmpty() ?
-                ": name the directory of ukehi.archive.dir" : " of the cluster " + String.join(" or ", identities)));
+                ": name the directory of ukehi.archive.dir, or the file of a backup" :
+                " of the cluster " + String.join(" or ", identities)));
         }
         if (counts.size() > 1)
         {
@@ -88,6 +89,18 @@ public record Archive(Path path, SortedMap<Integer, List<History>> groups, int g
                 collect(directory, name.isEmpty() ? child : name + "/" + child, histories);
             }
         }
+    }
+
+    /** One for each history of a group. */
+    public List<Timeline> timelines(final int groupId) throws IOException
+    {
+        final List<Timeline> timelines = new ArrayList<>();
+        for (final History history : groups.get(groupId))
+        {
+            timelines.add(history.contents().timeline());
+        }
+
+        return timelines;
     }
 
     /** The groups of the cluster that have no history here. */

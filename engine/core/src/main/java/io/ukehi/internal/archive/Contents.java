@@ -48,6 +48,12 @@ public record Contents(History history, List<ArchiveFile> snapshots, List<Archiv
         return spans;
     }
 
+    public Timeline timeline()
+    {
+        return new Timeline(history.path(), spans().stream().map(Span::recording).toList(),
+            Stream.concat(snapshots.stream(), logs.stream()).mapToLong(ArchiveFile::last).max().orElse(0), gaps());
+    }
+
     /** Describes each run of missing entries. Those before the oldest span are left out, as retention removes them. */
     public List<String> gaps()
     {
@@ -98,7 +104,7 @@ public record Contents(History history, List<ArchiveFile> snapshots, List<Archiv
             {
                 if (file.isSnapshot())
                 {
-                    Span.verifySnapshot(history, file);
+                    new Span(history, List.of(file), List.of()).startAt(file).verify();
                     continue;
                 }
                 log.load(history, file);

@@ -91,6 +91,11 @@ final class LogFile
         }
     }
 
+    Recording.Owner owner()
+    {
+        return new Recording.Owner(SegmentHeader.logId(bytes), (int)SegmentHeader.sequence(bytes));
+    }
+
     /** Fills a cursor with the entries that were not skipped. */
     void rest(final LogCursor run)
     {

@@ -1,13 +1,7 @@
 package io.ukehi.internal.archive;
 
 import io.ukehi.internal.log.LogCursor;
-import io.ukehi.internal.os.FileErrors;
-import io.ukehi.internal.snapshot.BackupReader;
-import io.ukehi.internal.snapshot.SnapshotException;
 import io.ukehi.log.StorageException;
-import java.io.IOException;
-import java.io.InputStream;
-import java.time.Instant;
 import java.util.Iterator;
 import java.util.List;
 
@@ -25,30 +19,40 @@ public record Span(History history, List<ArchiveFile> bases, List<ArchiveFile> l
         return logs.isEmpty() ? bases.getFirst() : logs.getLast();
     }
 
-    /** The first entry after which the state is known. */
-    public long firstIndex()
+    /** Reads only the first file, and only if no snapshot says when the span begins. */
+    public Recording recording()
     {
-        return Math.max(1, bases.getFirst().last());
-    }
+        final List<Recording.Start> starts = bases.stream().map(this::startAt).toList();
+        if (0 != bases.getFirst().last())
+        {
+            return new Recording(starts, null, bases.getFirst().timeNs(), end().last(), end().timeNs());
+        }
 
-    /** Cluster time of the {@link #firstIndex()}. If its file is damaged, this is a little later. */
-    public long firstTimeNs()
-    {
         try
         {
+            final LogFile log = new LogFile();
             final LogCursor run = new LogCursor();
+            log.load(history, logs.getFirst());
+            log.rest(run);
+            run.next();
 
-            return bases.getFirst().last() == 0 && entriesAfter(bases.getFirst()).next(run) && run.next() ?
-                run.clusterTimeNs() : bases.getFirst().timeNs();
+            return new Recording(starts, log.owner(), run.clusterTimeNs(), end().last(), end().timeNs());
         }
         catch (final StorageException ignore)
         {
-            return logs.getFirst().timeNs();
+            // Whoever needs this file hears of its damage then. A reader that begins later can do without it.
+            return new Recording(starts, null, logs.getFirst().timeNs(), end().last(), end().timeNs());
         }
     }
 
+    Recording.Start startAt(final ArchiveFile base)
+    {
+        return new Recording.Start(base.last(), base.timeNs(), history.pathOf(base),
+            0 == base.last() ? null : () -> history.directory().open(history.nameOf(base)), () -> entriesAfter(base));
+    }
+
     /** Reads the entries after one of the {@link #bases()}, up to the end of the span. */
-    public Entries entriesAfter(final ArchiveFile base)
+    Entries entriesAfter(final ArchiveFile base)
     {
         final Iterator<ArchiveFile> files = logs.stream().filter(file -> file.last() > base.last()).iterator();
         final LogFile log = new LogFile();
@@ -73,34 +77,5 @@ public record Span(History history, List<ArchiveFile> bases, List<ArchiveFile> l
                 return true;
             }
         };
-    }
-
-    @Override
-    public String toString()
-    {
-        return "entries " + firstIndex() + " to " + end().last() + ", " + Instant.EPOCH.plusNanos(firstTimeNs()) +
-            " to " + Instant.EPOCH.plusNanos(end().timeNs());
-    }
-
-    /** Reads a whole snapshot, and throws a {@link StorageException} with its name if it is damaged. */
-    static void verifySnapshot(final History history, final ArchiveFile file)
-    {
-        try (InputStream in = history.directory().open(history.nameOf(file)))
-        {
-            final BackupReader backup = new BackupReader(in);
-            if (!file.equals(ArchiveFile.of(backup.manifest())))
-            {
-                throw new SnapshotException("it has the state at index " + backup.manifest().index());
-            }
-            backup.verify();
-        }
-        catch (final SnapshotException ex)
-        {
-            throw new StorageException(history.pathOf(file) + " is damaged: " + ex.getMessage(), ex);
-        }
-        catch (final IOException ex)
-        {
-            throw new StorageException("cannot read " + history.pathOf(file) + ": " + FileErrors.explain(ex), ex);
-        }
     }
 }

@@ -51,6 +51,12 @@ public final class BackupFile
     /** The backup of one group within a file. */
     public record Part(Path file, long offset, long length, SnapshotManifest manifest)
     {
+        /** Of the file, for a person. */
+        public String name()
+        {
+            return file.toString();
+        }
+
         /** Opens the file at this backup. The stream ends with it. */
         public InputStream open() throws IOException
         {

@@ -167,7 +167,7 @@ public final class SegmentHeader
         return null;
     }
 
-    static long sequence(final DirectBuffer buffer)
+    public static long sequence(final DirectBuffer buffer)
     {
         return buffer.getLong(SEQUENCE_OFFSET, LITTLE_ENDIAN);
     }

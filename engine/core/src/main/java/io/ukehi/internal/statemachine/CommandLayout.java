@@ -1,9 +1,11 @@
 package io.ukehi.internal.statemachine;
 
+import io.ukehi.codecs.entry.CommandEntryDecoder;
 import io.ukehi.codecs.entry.KeyedCommandEntryDecoder;
 import io.ukehi.codecs.entry.NumberedCommandEntryDecoder;
 import io.ukehi.codecs.entry.SessionCommandEntryDecoder;
 import io.ukehi.codecs.entry.SettleEntryDecoder;
+import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.EntryType;
 import io.ukehi.once.RequestKey;
 import io.ukehi.once.Sender;
@@ -54,6 +56,24 @@ public final class CommandLayout
             default -> MALFORMED;
         };
         return headLength <= length ? headLength : MALFORMED;
+    }
+
+    /** A copy of the user's bytes in an entry of any type; null if it has no command. */
+    public static byte[] commandOf(final EntryCursor entry)
+    {
+        final int type = entry.type();
+        final int head = EntryType.BARE_COMMAND == type ? 0 :
+            EntryType.COMMAND == type ? CommandEntryDecoder.BLOCK_LENGTH :
+            hasCommand(type) ? headLength(type, entry.buffer(), entry.payloadOffset(), entry.payloadLength()) :
+            MALFORMED;
+        if (MALFORMED == head || head > entry.payloadLength())
+        {
+            return null;
+        }
+        final byte[] command = new byte[entry.payloadLength() - head];
+        entry.buffer().getBytes(entry.payloadOffset() + head, command);
+
+        return command;
     }
 
     private static int endOfText(final int textOffset, final int length, final int maxTextLength)

@@ -3,7 +3,7 @@ package io.ukehi.internal.cli.offline;
 import io.ukehi.internal.archive.Archive;
 import io.ukehi.internal.archive.Contents;
 import io.ukehi.internal.archive.History;
-import io.ukehi.internal.archive.Span;
+import io.ukehi.internal.archive.Recording;
 import io.ukehi.internal.cli.common.Output;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -70,12 +70,12 @@ public final class ArchiveCommand implements Callable<Integer>
             .append(contents.logs().size()).append(" files of entries and ")
             .append(contents.snapshots().size()).append(" snapshots");
         final List<Map<String, Object>> spans = new ArrayList<>();
-        for (final Span span : contents.spans())
+        for (final Recording span : contents.timeline().recordings())
         {
             text.append("\n  covers ").append(span);
             spans.add(Output.object(
                 "firstIndex", span.firstIndex(), "firstTime", Instant.EPOCH.plusNanos(span.firstTimeNs()),
-                "lastIndex", span.end().last(), "lastTime", Instant.EPOCH.plusNanos(span.end().timeNs())));
+                "lastIndex", span.lastIndex(), "lastTime", Instant.EPOCH.plusNanos(span.lastTimeNs())));
         }
         contents.leftovers().ifPresent(leftovers -> text.append("\n  ").append(leftovers));
         problems.forEach(problem -> text.append("\n  ").append(problem));

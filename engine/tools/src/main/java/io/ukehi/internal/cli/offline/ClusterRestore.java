@@ -1,5 +1,7 @@
 package io.ukehi.internal.cli.offline;
 
+import io.ukehi.internal.archive.ArchivePolicy;
+import io.ukehi.internal.archive.Recording;
 import io.ukehi.internal.backup.BackupFile;
 import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.log.LogConfig;
@@ -8,7 +10,6 @@ import io.ukehi.internal.raft.Terms;
 import io.ukehi.internal.replica.MemberDirectory;
 import io.ukehi.internal.replica.SnapshotStart;
 import io.ukehi.internal.settings.NodeAddress;
-import io.ukehi.internal.snapshot.BackupReader;
 import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.internal.snapshot.SnapshotOutput;
@@ -18,28 +19,51 @@ import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.log.Durability;
 import io.ukehi.log.StorageException;
 import java.io.IOException;
-import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.SystemNanoClock;
 
 /**
- * Makes data directories of a new cluster from a backup. Each gets the backup as its snapshot, with the new members,
- * and a log that continues it.
+ * Makes data directories of a new cluster from a backup or an archive. Each gets a snapshot with the new members, and a
+ * log that continues it. From an archive, that log has the entries up to the wanted moment, so a restore needs no state
+ * machine.
  * <p>
  * The cluster has an identity of its own, so members of the old one cannot join it. The identity must be new for each
  * restore: two clusters from one backup have different entries at the same index.
  *
  * @param configuration the members and the identity of the new cluster.
  */
-public record ClusterRestore(List<BackupFile.Part> groups, Configuration configuration)
+public record ClusterRestore(List<Group> groups, Configuration configuration)
 {
+    /**
+     * What a group begins with.
+     *
+     * @param snapshot null if the group begins with entry 1.
+     * @param archived the entries after the snapshot; null for a backup.
+     */
+    record Group(Recording.Owner owner, Recording.Start start, SnapshotManifest snapshot, ArchivedState archived)
+    {
+        static Group of(final Recording.Start start, final SnapshotManifest snapshot, final ArchivedState archived)
+        {
+            return new Group(null == snapshot ? archived.range().recording().owner() :
+                new Recording.Owner(snapshot.clusterId(), snapshot.groupId()), start, snapshot, archived);
+        }
+
+        long index()
+        {
+            return null == archived ? snapshot.index() : archived.last().index();
+        }
+    }
+
     /**
      * The number of terms that a restore skips. The old cluster had elections after the backup, and its fencing tokens
      * begin with their terms. The tokens of the new cluster must be higher, so that a protected resource accepts them.
@@ -49,6 +73,8 @@ public record ClusterRestore(List<BackupFile.Part> groups, Configuration configu
     /** The members create segments of their own lengths. */
     private static final int SEGMENT_LENGTH = 2 * 1024 * 1024;
 
+    /** The bits of an identity that tell what was restored from an archive. */
+    private static final long CONTENT_MASK = (1 << 24) - 1;
     /** A file system's own directory. */
     private static final String LOST_AND_FOUND = "lost+found";
 
@@ -65,7 +91,35 @@ public record ClusterRestore(List<BackupFile.Part> groups, Configuration configu
         throws IOException
     {
         final Configuration configuration = configurationOf(members, identity);
-        return new ClusterRestore(BackupFile.verify(backup), configuration);
+        return new ClusterRestore(BackupFile.verify(backup).stream()
+            .map(part -> Group.of(Recording.of(part).starts().getFirst(), part.manifest(), null)).toList(),
+            configuration);
+    }
+
+    /**
+     * Prepares a restore from an archive. That grows, and machines differ in their zones, so the same command can find
+     * other entries on the next machine. Members must not begin with different logs, so the identity has their hash.
+     *
+     * @param isIdentityGiven whether the identity is that of a restore on another machine.
+     */
+    static ClusterRestore prepare(
+        final List<ArchivedState> states, final Configuration configuration, final boolean isIdentityGiven)
+    {
+        final long content = UUID.nameUUIDFromBytes(states.stream()
+            .map(state -> state.start().index() + "-" + state.last().index() + "-" + state.last().crc() + "-" +
+            state.failures().size()).collect(Collectors.joining(",")).getBytes(StandardCharsets.US_ASCII))
+            .getLeastSignificantBits() & CONTENT_MASK;
+        final long identity = configuration.identity() & ~CONTENT_MASK | content;
+        if (isIdentityGiven && identity != configuration.identity())
+        {
+            throw new IllegalStateException("the restore that has printed this identity had other entries or " +
+                "another snapshot. Use the --to that it has printed, and the same archive. If the archive has " +
+                "changed since, restore all members again, from a copy");
+        }
+
+        return new ClusterRestore(
+            states.stream().map(state -> Group.of(state.start(), state.snapshot(), state)).toList(),
+            configuration.withIdentity(identity));
     }
 
     /** The members of a new cluster, with arguments as for {@link #prepare}. */
@@ -84,10 +138,10 @@ public record ClusterRestore(List<BackupFile.Part> groups, Configuration configu
             .withIdentity(chosen);
     }
 
-    /** Describes the state of each group. */
+    /** Describes the state of each group of a backup. */
     public List<SnapshotManifest> manifests()
     {
-        return groups.stream().map(BackupFile.Part::manifest).toList();
+        return groups.stream().map(Group::snapshot).toList();
     }
 
     /**
@@ -125,7 +179,7 @@ public record ClusterRestore(List<BackupFile.Part> groups, Configuration configu
         // First, so that after a crash the member refuses to start without the remaining groups.
         try (FileStorage storage = FileStorage.openHidden(directory))
         {
-            IdentityFile.claim(storage, groups.getFirst().manifest().clusterId(), IdentityFile.ofGroups(groups.size()),
+            IdentityFile.claim(storage, groups.getFirst().owner.clusterId(), IdentityFile.ofGroups(groups.size()),
                 memberId, ThreadLocalRandom.current().nextLong() | 1);
         }
         for (int id = 0; id < groups.size(); id++)
@@ -136,25 +190,35 @@ public record ClusterRestore(List<BackupFile.Part> groups, Configuration configu
         }
     }
 
-    private void restore(final int memberId, final Path directory, final BackupFile.Part backup, final long identity)
-        throws IOException
+    private void restore(final int memberId, final Path directory, final Group group, final long identity)
     {
-        final Configuration members = configuration.withIdentity(identity)
-            .succeeding(Configuration.decode(backup.manifest().members()));
-        final SnapshotManifest manifest = backup.manifest().withMembers(members.toBytes());
+        final Configuration members = configuration.withIdentity(identity);
+        final int longest = Math.max(
+            LogConfig.MAX_PAYLOAD_LENGTH_DEFAULT, null == group.archived ? 0 : group.archived.longestEntry());
+        final int segmentLength = Math.max(BitUtil.align(longest, SEGMENT_LENGTH / 2) + SEGMENT_LENGTH / 2,
+            null == group.archived ? SEGMENT_LENGTH : ArchivePolicy.FILE_LENGTH_DEFAULT);
         try (FileStorage storage = FileStorage.openHidden(directory);
             FileStorage snapshots = FileStorage.open(directory.resolve(MemberDirectory.SNAPSHOT_DIRECTORY));
             MemberDirectory member = MemberDirectory.open(
-                storage, manifest.clusterId(), manifest.groupId(), memberId,
-                ThreadLocalRandom.current().nextLong() | 1, new LogConfig()
-                    .segmentLength(SEGMENT_LENGTH).durability(Durability.EVERY).hasPeers(true).bootId(BootId.read()),
+                storage, group.owner.clusterId(), group.owner.groupId(), memberId,
+                ThreadLocalRandom.current().nextLong() | 1, new LogConfig().segmentLength(segmentLength)
+                    .maxPayloadLength(longest).durability(Durability.EVERY).hasPeers(true).bootId(BootId.read()),
                 SystemNanoClock.INSTANCE))
         {
             try
             {
-                member.hardState().store(manifest.term() + SKIPPED_TERMS, 0);
+                member.hardState().store(
+                    (null == group.archived ? group.snapshot.term() : group.archived.last().term()) + SKIPPED_TERMS, 0);
                 member.cluster().identity(identity);
-                SnapshotStart.reconcile(fill(snapshots, backup, manifest), member.log());
+                if (null != group.snapshot)
+                {
+                    SnapshotStart.reconcile(fill(snapshots, group.start, group.snapshot.withMembers(
+                        members.succeeding(Configuration.decode(group.snapshot.members())).toBytes())), member.log());
+                }
+                if (null != group.archived)
+                {
+                    group.archived.appendTo(member.log(), members);
+                }
                 member.log().close();
                 member.doubt().clear();
             }
@@ -168,15 +232,14 @@ public record ClusterRestore(List<BackupFile.Part> groups, Configuration configu
 
     /** Stores the backup as a received snapshot. */
     private static SnapshotStore fill(
-        final FileStorage storage, final BackupFile.Part backup, final SnapshotManifest manifest) throws IOException
+        final FileStorage storage, final Recording.Start backup, final SnapshotManifest manifest)
     {
         final SnapshotStore store = SnapshotStore.open(storage, new SnapshotConfig(
             manifest.clusterId(), manifest.groupId(), SnapshotConfig.CHUNK_LENGTH_DEFAULT,
             SnapshotConfig.RETENTION_DEFAULT));
         final SnapshotOutput output = store.receive(manifest);
-        try (InputStream in = backup.open())
+        backup.read(reader ->
         {
-            final BackupReader reader = new BackupReader(in);
             for (DirectBuffer chunk = reader.next(); null != chunk; chunk = reader.next())
             {
                 while (!output.hasRoom())
@@ -185,10 +248,11 @@ public record ClusterRestore(List<BackupFile.Part> groups, Configuration configu
                 }
                 if (!output.put(chunk, 0, chunk.capacity()))
                 {
-                    throw new StorageException(backup.file() + " has changed while it was read");
+                    throw new StorageException(backup.name() + " has changed while it was read");
                 }
             }
-        }
+            return null;
+        });
         output.finish();
         while (!output.isDone())
         {

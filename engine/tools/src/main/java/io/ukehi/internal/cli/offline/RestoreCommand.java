@@ -3,12 +3,12 @@ package io.ukehi.internal.cli.offline;
 import io.ukehi.internal.cli.common.Output;
 import io.ukehi.internal.os.OutputFile;
 import io.ukehi.internal.raft.Configuration;
-import io.ukehi.internal.snapshot.SnapshotManifest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -16,12 +16,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code ukehi restore FILE --members LIST}: the data directories of a new cluster, from a backup. */
+/** {@code ukehi restore PATH --members LIST}: the data directories of a new cluster, from a backup or an archive. */
 @Command(
     name = "restore",
-    description = "Makes data directories of a new cluster from a backup. Start its members on them as usual, with " +
-        "the same list. Members of the old cluster cannot join. Changes nothing if the file is damaged, the list is " +
-        "wrong or a directory is not empty.")
+    description = "Makes data directories of a new cluster from a backup, or from a moment of an archive. Start its " +
+        "members on them as usual, with the same list. Members of the old cluster cannot join. Changes nothing if " +
+        "a file is damaged, the list is wrong or a directory is not empty.")
 public final class RestoreCommand implements Callable<Integer>
 {
     private static final int HEX = 16;
@@ -56,7 +56,13 @@ public final class RestoreCommand implements Callable<Integer>
             "printed. Never use it for another restore.")
     private String identity;
 
-    @Parameters(index = "0", paramLabel = "FILE", description = "Made by \"ukehi backup\".")
+    @Mixin
+    private RestoreTarget target;
+
+    @Option(names = "--dry-run", description = "Verifies the files and prints the last command, but writes nothing.")
+    private boolean isDryRun;
+
+    @Parameters(index = "0", paramLabel = "PATH", description = "A file of \"ukehi backup\", or an archive.")
     private Path file;
 
     @Override
@@ -68,6 +74,16 @@ public final class RestoreCommand implements Callable<Integer>
         {
             ClusterRestore.checkEmpty(wanted);
         }
+
+        final List<Long> indexes = restore.groups().stream().map(ClusterRestore.Group::index).toList();
+        restore.groups().stream().map(ClusterRestore.Group::archived).filter(Objects::nonNull).forEach(
+            state -> (output.isJson() ? System.err : System.out).println("restoring " + state.describe()));
+        if (isDryRun)
+        {
+            output.print("nothing was written", "index", indexes.getFirst(), "groups", indexes.size());
+            return 0;
+        }
+
         final Map<String, Object> made = new TreeMap<>();
         for (final Map.Entry<Integer, Path> wanted : directories.entrySet())
         {
@@ -75,17 +91,21 @@ public final class RestoreCommand implements Callable<Integer>
             made.put(wanted.getKey().toString(), wanted.getValue().toString());
         }
         final String name = Output.hex(restore.configuration().identity());
-        final List<SnapshotManifest> groups = restore.manifests();
         final StringBuilder text = new StringBuilder("cluster " + name + " begins with the state " +
-            (1 == groups.size() ? "at index " + groups.getFirst().index() + ":" :
-            "of " + groups.size() + " groups. Set ukehi.groups=" + groups.size() + " for:"));
+            (1 == indexes.size() ? "at index " + indexes.getFirst() + ":" :
+            "of " + indexes.size() + " groups. Set ukehi.groups=" + indexes.size() + " for:"));
         made.forEach((id, path) -> text.append("\n  member ").append(id).append(": ").append(path));
         if (null != member && null == identity && restore.configuration().members().length > 1)
         {
             text.append("\nOn the machines of the other members, add --identity ").append(name);
+            for (int id = 0; target.isGiven() && id < indexes.size(); id++)
+            {
+                text.append(0 == id ? ", and use" : "").append(" --to ").append(1 == indexes.size() ? "" : id + "=")
+                    .append(indexes.get(id));
+            }
         }
         output.print(text.toString(),
-            "clusterIdentity", name, "index", groups.getFirst().index(), "groups", groups.size(), "directories", made);
+            "clusterIdentity", name, "index", indexes.getFirst(), "groups", indexes.size(), "directories", made);
         return 0;
     }
 
@@ -96,9 +116,20 @@ public final class RestoreCommand implements Callable<Integer>
             throw new IllegalStateException("a restore verifies the backup before it uses it, and so cannot read it " +
                 "from a pipe: save it as a file first");
         }
+        if (target.isGiven() && Files.isRegularFile(file))
+        {
+            throw new IllegalStateException("a backup has only one state: leave out --to, or name an archive");
+        }
         try
         {
-            return ClusterRestore.prepare(file, members, null == identity ? 0 : identityGiven());
+            final long given = null == identity ? 0 : identityGiven();
+            if (!Files.isDirectory(file))
+            {
+                return ClusterRestore.prepare(file, members, given);
+            }
+            final Configuration configuration = ClusterRestore.configurationOf(members, given);
+
+            return ClusterRestore.prepare(target.statesIn(file), configuration, 0 != given);
         }
         catch (final IllegalArgumentException ex)
         {

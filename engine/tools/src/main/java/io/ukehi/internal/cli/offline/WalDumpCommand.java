@@ -153,7 +153,7 @@ final class WalDumpCommand implements Callable<Integer>
         };
     }
 
-    private static String preview(final DirectBuffer payload)
+    static String preview(final DirectBuffer payload)
     {
         final int shown = Math.min(PREVIEW_LENGTH, payload.capacity());
         final StringBuilder text = new StringBuilder("\"");

@@ -1,0 +1,37 @@
+package io.ukehi.internal.archive;
+
+import io.ukehi.internal.log.LogCursor;
+import io.ukehi.internal.raft.Findings;
+
+/**
+ * Reads ahead for what the log records about earlier entries. The record of a failed call comes after its entry, and
+ * before the result of the next check.
+ */
+public final class Lookahead
+{
+    /** The failures and the newest result that were read so far. */
+    public final Findings findings = new Findings();
+
+    private final Entries entries;
+    private final LogCursor run = new LogCursor();
+    private final long startIndex;
+
+    public Lookahead(final Recording.Start start)
+    {
+        entries = start.entries().get();
+        startIndex = start.index();
+    }
+
+    /** Reads on until the findings have every recorded failure of the entries up to an index. */
+    public void cover(final long index)
+    {
+        while (findings.result().index() < index && (run.next() || entries.next(run) && run.next()))
+        {
+            findings.onEntry(run.type(), run.index(), run.buffer(), run.payloadOffset(), run.payloadLength());
+        }
+        while (null != findings.nextFailure() && findings.nextFailure().failure().index() <= startIndex)
+        {
+            findings.onFailureFollowed();
+        }
+    }
+}

@@ -1,0 +1,120 @@
+package io.ukehi.internal.archive;
+
+import io.ukehi.internal.log.LogCursor;
+import io.ukehi.internal.raft.EntryType;
+import io.ukehi.internal.segment.EntryFrame;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.function.LongUnaryOperator;
+import java.util.function.Supplier;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Which entry a person's text means, in a history with one entry for each minute. */
+class TimelineTest
+{
+    private static final ZoneId BERLIN = ZoneId.of("Europe/Berlin");
+
+    /** Entry 1 is one minute after the given time. */
+    private static Recording recording(final String begin, final long first, final long last)
+    {
+        final LongUnaryOperator timeOf =
+            index -> ChronoUnit.NANOS.between(Instant.EPOCH, Instant.parse(begin).plusSeconds(60 * index));
+        final Supplier<Entries> entries = () -> new Entries()
+        {
+            private long index = first;
+
+            @Override
+            public boolean next(final LogCursor run)
+            {
+                final UnsafeBuffer frame = new UnsafeBuffer(new byte[EntryFrame.HEADER_LENGTH]);
+                EntryFrame.putHeader(frame, 0, 0, 1, ++index, 0, timeOf.applyAsLong(index), EntryType.NO_OP, 0);
+                run.wrap(frame, 0, frame.capacity(), 1);
+
+                return index <= last;
+            }
+        };
+
+        return new Recording(List.of(new Recording.Start(first, timeOf.applyAsLong(first), "start", null, entries)),
+            null, timeOf.applyAsLong(first), last, timeOf.applyAsLong(last));
+    }
+
+    private static Timeline.Range find(final String from, final String to, final Recording... recordings)
+    {
+        final Moment end = Moment.parse(to, BERLIN);
+
+        return Timeline.find(
+            List.of(new Timeline("a", List.of(recordings), recordings[recordings.length - 1].lastIndex(), List.of())),
+            to.equals(from) ? end : null == from ? null : Moment.parse(from, BERLIN), end);
+    }
+
+    private static String refusal(final String from, final String to, final Recording... recordings)
+    {
+        return assertThrows(IllegalArgumentException.class, () -> find(from, to, recordings)).getMessage();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {
+        "61", " 61 ", "14:01", "14:01:59.999", "2:01 PM", "2:01p.m.", "2030-01-08 14:01", "2030/1/8, 14:01",
+        "2030-01-08\u00a014:01", "2030-01-08T13:01:00Z", "2030-01-08t13:01z", "13:01 utc", "2030-01-08 15:01:00,5+02",
+        "2030-01-08 15:01 +0200", "08:01-05:00", "8:01 am america/new_york", "15:01 UTC+2"})
+    void shouldFindTheSameEntryHoweverItIsWritten(final String text)
+    {
+        assertEquals(61, find(text, text, recording("2030-01-08T12:00:00Z", 1, 100)).toIndex());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {
+        "2030-01-08 | neither an index nor a time of day", "01/08/2030 14:01 | neither", "-5 | neither",
+        "25:01 | no valid time", "2030-02-30 14:01 | no valid time", "14:01 pm | leave out am or pm",
+        "14:01 CET | write its zone as", "12:59 | is not covered", "1,001 | covers entries 1 to 100, 2030-01-08T12:01",
+        "0 | is not covered", "9999-01-08 14:01 | is not covered"})
+    void shouldSayWhyItRefuses(final String text, final String reason)
+    {
+        final String message = refusal(text, text, recording("2030-01-08T12:00:00Z", 1, 100));
+
+        assertTrue(message.contains(reason), message);
+    }
+
+    @Test
+    void shouldRefuseATimeThatComesTwice()
+    {
+        final String night = "2030-10-27 02:30";
+        final Recording autumn = recording("2030-10-27T00:00:00Z", 1, 2_000);
+
+        assertTrue(refusal(night, night, autumn).contains("more than one time"));
+        assertEquals(90, find(night + "+01:00", night + "+01:00", autumn).toIndex());
+        assertTrue(refusal("05:00", "05:00", autumn).contains("more than one time"));
+    }
+
+    @Test
+    void shouldNotPassOverAGap()
+    {
+        final Recording[] parts =
+            {recording("2030-01-08T12:00:00Z", 1, 10), recording("2030-01-08T12:00:00Z", 99, 2_000)};
+
+        assertTrue(refusal("50", "50", parts).contains("is not covered"));
+        assertTrue(refusal(null, "latest", parts).contains("is not covered"));
+        assertTrue(refusal("14:01", "14:01", parts).contains("more than one time"));
+        assertEquals(2_000, find("100", "latest", parts).toIndex());
+    }
+
+    @Test
+    void shouldIncludeBothEndsOfARange()
+    {
+        final Recording day = recording("2030-01-08T12:00:00Z", 1, 100);
+        final Timeline.Range range = find("14:01", "14:05", day);
+
+        assertEquals(List.of(61L, 65L), List.of(range.fromIndex(), range.toIndex()));
+        assertTrue(refusal("14:05", "14:01", day).contains("exchange them"));
+    }
+}

@@ -1,0 +1,113 @@
+package io.ukehi.internal.cli.offline;
+
+import io.ukehi.internal.archive.Archive;
+import io.ukehi.internal.archive.Moment;
+import io.ukehi.internal.archive.Timeline;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options that say to which moment of an archive a restore leads. */
+final class RestoreTarget
+{
+    private static final Pattern OF_GROUP = Pattern.compile("\\s*(\\d{1,4})\\s*=(.*)");
+    private static final int ALL_GROUPS = -1;
+
+    @Mixin
+    private ArchiveOptions options;
+
+    @Option(
+        names = "--to",
+        paramLabel = "MOMENT",
+        description = "For an archive: an index, latest, or a time such as 14:01 or \"2030-01-08 14:01:30+02:00\". " +
+            "The state has all entries up to there. Repeat it as GROUP=MOMENT for a group that differs.")
+    private List<String> texts = new ArrayList<>();
+
+    boolean isGiven()
+    {
+        return !texts.isEmpty();
+    }
+
+    /** Finds and verifies the state of each group. */
+    List<ArchivedState> statesIn(final Path path) throws IOException
+    {
+        final Archive archive = options.find(path);
+        if (!archive.missingGroups().isEmpty())
+        {
+            throw new IllegalStateException(path + " has no history of the groups " + archive.missingGroups() +
+                ": name the whole archive, and with --cluster the identity of each group");
+        }
+
+        final Map<Integer, Moment> moments = moments(archive.groupCount());
+        final List<Timeline.Range> ranges = new ArrayList<>();
+        final Set<Long> commonTimes = new HashSet<>();
+        for (int id = 0; id < archive.groupCount(); id++)
+        {
+            final List<Timeline> timelines = archive.timelines(id);
+            final Moment moment = moments.getOrDefault(id, moments.get(ALL_GROUPS));
+            if (null == moment)
+            {
+                throw new IllegalStateException("add --to with a time, an index or latest" +
+                    timelines.stream().map(timeline -> "\n" + timeline).collect(Collectors.joining()));
+            }
+            ranges.add(find(timelines, moment, archive.groupCount() > 1 ? id : ALL_GROUPS));
+            if (!moments.containsKey(id))
+            {
+                commonTimes.add(ranges.getLast().toTimeNs());
+            }
+        }
+        if (commonTimes.size() > 1)
+        {
+            throw new IllegalStateException("the groups have " + moments.get(ALL_GROUPS) + " on different days: " +
+                "add the day");
+        }
+
+        return ranges.stream().map(ArchivedState::verify).toList();
+    }
+
+    private static Timeline.Range find(final List<Timeline> timelines, final Moment moment, final int groupId)
+    {
+        try
+        {
+            return Timeline.find(timelines, moment, moment);
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            throw new IllegalStateException(ex.getMessage() + (ALL_GROUPS == groupId ? "" : "\nChoose among " +
+                "histories with --cluster. If the group has been idle since, add --to " + groupId + "=latest"), ex);
+        }
+    }
+
+    private Map<Integer, Moment> moments(final int groupCount)
+    {
+        final Map<Integer, Moment> moments = new HashMap<>();
+        for (final String text : texts)
+        {
+            final Matcher parts = OF_GROUP.matcher(text);
+            final int id = parts.matches() ? Integer.parseInt(parts.group(1)) : ALL_GROUPS;
+            final Moment moment = Moment.parse(parts.matches() ? parts.group(2) : text, ZoneId.systemDefault());
+            if (id >= groupCount || null != moments.put(id, moment))
+            {
+                throw new IllegalStateException(
+                    "--to " + text + ": give one moment for each of the groups 0 to " + (groupCount - 1));
+            }
+            if (ALL_GROUPS == id && groupCount > 1 && !moment.isTime() && Moment.LATEST != moment)
+            {
+                throw new IllegalStateException("each group has its own indexes: give a time, or --to GROUP=INDEX");
+            }
+        }
+
+        return moments;
+    }
+}
