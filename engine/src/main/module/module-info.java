@@ -29,6 +29,7 @@ module io.ukehi
     exports io.ukehi.push;
     exports io.ukehi.raft;
     exports io.ukehi.records;
+    exports io.ukehi.replay;
     exports io.ukehi.statemachine;
     exports io.ukehi.table;
     exports io.ukehi.tap;

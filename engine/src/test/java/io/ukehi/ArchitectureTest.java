@@ -1,5 +1,17 @@
 package io.ukehi;
 
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -30,18 +42,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.FieldSource;
 
-import static com.tngtech.archunit.base.DescribedPredicate.describe;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 /**
  * The packages of the engine: which may use which, and which may use threads, files and sockets. A package that is not
  * in the table is an error, so that each new one is added here first.
@@ -52,7 +52,8 @@ class ArchitectureTest
 
     /** Every package may use these. They use nothing but the JDK, Agrona and each other. */
     private static final List<String> BASICS = List.of(
-        "internal.assertion", "internal.bounded", "internal.checksum", "internal.os", "internal.settings");
+        "internal.assertion", "internal.bounded", "internal.checksum", "internal.os", "internal.settings",
+        "internal.observe");
     private static final List<String> PARTS = List.of(
         "fencing", "log", "raft", "statemachine", "node", "client", "partition", "kv", "cli", "check", "codecs",
         "tap", "push", "once", "testkit", "bridge", "records", "internal.records", "table", "internal.table",
@@ -60,7 +61,7 @@ class ArchitectureTest
         "internal.snapshot", "internal.raft", "internal.consensus", "internal.statemachine", "internal.transport",
         "internal.replica", "internal.http", "internal.cli", "internal.client", "internal.security", "internal.service",
         "internal.tcp", "internal.connection", "internal.events", "internal.thread", "internal.shm",
-        "internal.inspect", "internal.checks", "internal.archive", "metrics", "typed");
+        "internal.inspect", "internal.checks", "internal.archive", "replay", "metrics", "typed");
 
     /** Without threads, locks and randomness of their own. */
     private static final List<String> RULES_AND_STATE = List.of(
@@ -96,7 +97,7 @@ class ArchitectureTest
         "internal.inspect,      'log internal.storage internal.segment internal.log internal.raft', 'agrona'",
         "internal.backup,       'internal.snapshot', ''",
         "internal.archive,      'log internal.storage internal.segment internal.log internal.snapshot " +
-            "internal.backup internal.raft', 'agrona'",
+            "internal.backup internal.raft internal.inspect', 'agrona'",
         "internal.raft,         'raft', 'agrona'",
         "internal.consensus,    'fencing raft internal.raft', 'agrona'",
         "internal.statemachine, 'once raft statemachine internal.raft codecs.entry', 'agrona'",
@@ -104,6 +105,7 @@ class ArchitectureTest
         "internal.replica,      'fencing log raft statemachine internal.storage internal.log internal.snapshot " +
             "internal.raft internal.consensus internal.statemachine internal.checks internal.timing codecs.client " +
             "codecs.entry internal.archive', 'agrona'",
+        "replay,                'log statemachine internal', 'agrona'",
         "testkit,               'fencing log once raft statemachine internal codecs', 'agrona'",
         "internal.events,       '', 'agrona'",
         "internal.thread,       '', 'agrona'",
@@ -138,7 +140,7 @@ class ArchitectureTest
         "internal.cli.common,   'client kv partition internal.client internal.http internal.events', 'agrona picocli'",
         "internal.cli.kv,       'client codecs.client kv once push raft statemachine tap internal.cli.common " +
             "internal.security internal.http', 'agrona picocli json'",
-        "internal.cli.offline,  'fencing log internal', 'agrona picocli'",
+        "internal.cli.offline,  'fencing kv log replay statemachine internal', 'agrona picocli'",
         "internal.cli.load,     'client codecs.client kv raft statemachine tap internal', 'agrona histogram json " +
             "management picocli'",
         "internal.cli.trial,    'check client codecs.client kv log raft statemachine tap internal', 'agrona histogram'",
@@ -351,7 +353,8 @@ class ArchitectureTest
             packageOf("internal.shm"), packageOf("internal.os"), packageOf("internal.inspect"), packageOf("bridge"))
             .and().haveNameNotMatching(".*\\.fencing\\.(FileFencingGuard|GuardFile).*")
             .and().doNotHaveFullyQualifiedName(SettingsFile.class.getName())
-            .and().haveNameNotMatching(".*\\.archive\\.(FileArchive|Archive)(\\$.*)?")
+            .and().haveNameNotMatching(".*\\.archive\\.(FileArchive|Archive|Timelines)(\\$.*)?")
+            .and().doNotHaveFullyQualifiedName("io.ukehi.replay.Replay")
             // Unit tests call it, with the file of a stored description.
             .and().doNotHaveFullyQualifiedName("io.ukehi.records.Schema")
             .and().doNotHaveFullyQualifiedName("io.ukehi.typed.TypedTester")

@@ -27,7 +27,7 @@ final class ArchiveRules implements SimArchive.Witness
 {
     private static final long MAX_LAG_NS = TimeUnit.SECONDS.toNanos(10);
     /** The log for snapshots and for absent members, the snapshots themselves, and spare segments. */
-    private static final int OTHER_SEGMENTS = 40;
+    private static final int OTHER_SEGMENTS = 28;
 
     private record Committed(int crc, long clusterTimeNs, long sinceNs)
     {
@@ -90,6 +90,9 @@ final class ArchiveRules implements SimArchive.Witness
         final Matcher gap = Pattern.compile("lacks entries (\\d+) to (\\d+)").matcher(error.getMessage());
         if (gap.find())
         {
+            final boolean hasRoom =
+                SimDisk.UNBOUNDED == world.capacity && world.policy.backlogLength() > 100 * RebootSettings.SEGMENT;
+            check(!hasRoom || hasHadAbsentMember, "members keep the log that the archive lacks", member.id);
             reported.set(Integer.parseInt(gap.group(1)), Integer.parseInt(gap.group(2)) + 1);
         }
         final Throwable cause = error.getCause();
@@ -180,12 +183,9 @@ final class ArchiveRules implements SimArchive.Witness
     void checkEnd() throws IOException
     {
         Violation.check(reachedIndex == ledger.size() - 1, "the archive gets the last entry", 0, reachedIndex);
-        final boolean hasRoom =
-            SimDisk.UNBOUNDED == world.capacity && world.policy.backlogLength() > 100 * RebootSettings.SEGMENT;
         for (int index = archived.nextClearBit(1); index <= reachedIndex; index = archived.nextClearBit(index + 1))
         {
             Violation.check(reported.get(index), "a gap is reported", 0, index);
-            Violation.check(!hasRoom || hasHadAbsentMember, "members keep the log that the archive lacks", 0, index);
         }
         earlierFiles.forEach((name, bytes) -> Violation.check(
             bytes == world.archive.files.get(name), "a cluster leaves the files of another one alone", 0, 0));

@@ -79,7 +79,7 @@ final class Archives
         }
         try
         {
-            live(random.between(3, 6));
+            live(random.between(2, 4));
             live(0);
         }
         catch (final IOException | RuntimeException | AssertionError thrown)
@@ -99,6 +99,15 @@ final class Archives
         members.forEach(ArchiveMember::start);
         isLoaded = true;
         pass(10);
+        if (faultCount > 0 && random.nextBoolean())
+        {
+            // This is longer than a small backlog or a small disk can bridge.
+            say("the archive is absent for long");
+            archive.isAbsent = true;
+            pass(80);
+            heal();
+            pass(20);
+        }
         for (int i = 0; i < faultCount; i++)
         {
             final Fault first = begin();

@@ -227,6 +227,18 @@ class ArchiveCommandsTest
         put(0, "a", "bad");
         close();
 
+        assertEquals(0, run("replay", archive(), "--key", "a"), () -> printed);
+        assertEquals(List.of("first", "good", "bad"), printed.lines().filter(line -> line.startsWith("{"))
+            .map(line -> new JSONObject(line).query("/rows/0/value")).toList());
+        for (final String path : List.of(archive(), root.resolve("data").toString()))
+        {
+            assertEquals(0, run("replay", path, "--table", "1", "--to", Long.toString(index)), () -> printed);
+            assertTrue(printed.startsWith("{\"table\":1,\"key\":\"a\",\"value\":\"good\"}\n" +
+                "{\"table\":1,\"key\":\"long\",\"value\":\"xx"), path);
+        }
+        assertEquals(0, run("replay", files(".backup").getFirst().toString(), "--table", "1"), () -> printed);
+        assertTrue(printed.contains("\"key\":\"long\""));
+
         assertEquals(1, restore("new", "--to", "1"));
         assertTrue(printed.matches("(?s).*index 1 is not covered.*covers entries \\d+ to .*"), printed);
         assertEquals(0, restore("new", "--to", Long.toString(index), "--dry-run"));

@@ -176,13 +176,13 @@ class ShownCommandsTest
     {
         final List<String> arguments = new ArrayList<>();
         final boolean isNew = command.startsWith("restore");
-        for (final String word : Manual.words(command))
+        for (final String word : Manual.words(command.replaceAll(" --jar \\S+", "")))
         {
             final boolean isToBeMade = isNew && DIRECTORY.matcher(word).matches();
             arguments.add("@/etc/ukehi/token".equals(word) ?
                 TOKEN : isToBeMade ? Files.createTempDirectory(root, "new").toString() : here(word));
         }
-        if (!isNew && !command.matches("(wal|archive|recover-quorum|members readdress) .*"))
+        if (!isNew && !command.matches("(wal|archive|replay|recover-quorum|members readdress) .*"))
         {
             final int end = arguments.contains("--") ? arguments.indexOf("--") : arguments.size();
             if (!command.matches(".* (-e|--endpoints) .*"))

@@ -1,5 +1,6 @@
 package io.ukehi.kv;
 
+import io.ukehi.internal.observe.StateObserver;
 import io.ukehi.internal.table.Arena;
 import io.ukehi.internal.table.TreeRecord;
 import io.ukehi.statemachine.Services;
@@ -33,6 +34,8 @@ final class KvChanges
     private final ExpandableArrayBuffer change = new ExpandableArrayBuffer(1024);
     /** Null if the store runs without an engine. */
     private Services services;
+    /** Null except in a replay. */
+    private StateObserver observer;
 
     /** For queries, which cannot ask the engine. After a start it is false until the next change or WATCH. */
     boolean isKnownToBePublished;
@@ -40,6 +43,7 @@ final class KvChanges
     void start(final Services engine)
     {
         services = engine;
+        observer = engine instanceof final StateObserver replay ? replay : null;
     }
 
     /** Publishes all changes from now on. Returns false if that is not possible. */
@@ -65,6 +69,14 @@ final class KvChanges
     /** A value was written; it follows its key. */
     void onWritten(final DirectBuffer buffer, final int keyOffset, final int keyLength, final int valueLength)
     {
+        if (null != observer && observer.isWatching())
+        {
+            final byte[] key = new byte[keyLength];
+            final byte[] value = new byte[valueLength];
+            buffer.getBytes(keyOffset, key);
+            buffer.getBytes(keyOffset + keyLength, value);
+            observer.onRow(KvView.TABLE, key, value);
+        }
         if (isPublished())
         {
             publish(buffer, keyOffset, keyLength, valueLength);
@@ -74,6 +86,10 @@ final class KvChanges
     /** A key was removed. */
     void onRemoved(final Arena arena, final long record)
     {
+        if (null != observer && observer.isWatching())
+        {
+            observer.onRow(KvView.TABLE, TreeRecord.copyOfKey(arena.chunk(record), Arena.offset(record)), null);
+        }
         if (isPublished())
         {
             final UnsafeBuffer chunk = arena.chunk(record);

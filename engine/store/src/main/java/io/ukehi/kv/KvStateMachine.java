@@ -1,6 +1,7 @@
 package io.ukehi.kv;
 
 import io.ukehi.internal.assertion.Invariant;
+import io.ukehi.internal.observe.StateObserver;
 import io.ukehi.internal.table.Arena;
 import io.ukehi.internal.table.MemoryRule;
 import io.ukehi.internal.table.SnapshotWalk;
@@ -153,6 +154,10 @@ public final class KvStateMachine implements StateMachine
     public void onStart(final Services services)
     {
         changes.start(services);
+        if (services instanceof final StateObserver observer)
+        {
+            observer.onStart(new KvView(this));
+        }
         expiry.start(services);
     }
 

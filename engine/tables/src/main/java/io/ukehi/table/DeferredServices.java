@@ -1,6 +1,9 @@
 package io.ukehi.table;
 
+import io.ukehi.internal.observe.StateObserver;
+import io.ukehi.internal.observe.StateView;
 import io.ukehi.statemachine.Services;
+import java.util.function.UnaryOperator;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Long2LongHashMap;
@@ -24,7 +27,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  *  +----------+------------+--------+-----------------------+-----------+
  * </pre>
  */
-final class DeferredServices implements Services
+final class DeferredServices implements Services, StateView.Decorated
 {
     private static final int SCHEDULE = 1;
     private static final int CANCEL = 2;
@@ -54,6 +57,7 @@ final class DeferredServices implements Services
     private final ExpandableArrayBuffer calls = new ExpandableArrayBuffer();
     private int callsLength;
     private Services engine;
+    private UnaryOperator<StateView> decorator = UnaryOperator.identity();
 
     DeferredServices(final Tables tables)
     {
@@ -67,6 +71,17 @@ final class DeferredServices implements Services
     void start(final Services ofEngine)
     {
         engine = ofEngine;
+        if (ofEngine instanceof final StateObserver observer)
+        {
+            tables.observer = observer;
+            observer.onStart(decorator.apply(new TableView(tables)));
+        }
+    }
+
+    @Override
+    public void decorate(final UnaryOperator<StateView> ofMachine)
+    {
+        decorator = ofMachine;
     }
 
     long newUniqueId()

@@ -1,6 +1,7 @@
 package io.ukehi.table;
 
 import io.ukehi.internal.assertion.Invariant;
+import io.ukehi.internal.observe.StateObserver;
 import io.ukehi.internal.table.Arena;
 import io.ukehi.internal.table.SnapshotWalk;
 import io.ukehi.internal.table.Tree;
@@ -38,6 +39,8 @@ final class Tables implements Arena.Owner
     private long size = 0;
     private long hashSum = 0;
     private boolean hasAbandoned;
+    /** Null except in a replay. */
+    StateObserver observer;
 
     // The change that is in progress.
     long changeNumber;
@@ -151,6 +154,10 @@ final class Tables implements Arena.Owner
 
     void commit()
     {
+        if (null != observer && observer.isWatching())
+        {
+            undo.show(observer);
+        }
         end(undo.commit());
     }
 

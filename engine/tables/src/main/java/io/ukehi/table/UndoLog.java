@@ -1,8 +1,10 @@
 package io.ukehi.table;
 
+import io.ukehi.internal.observe.StateObserver;
 import io.ukehi.internal.table.Arena;
 import io.ukehi.internal.table.TreeRecord;
 import java.util.Arrays;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The changes of one callback, each as the addresses of a key's old record and its current one. A new key has no old
@@ -71,6 +73,23 @@ final class UndoLog
     private static int wordCount(final int recordLength)
     {
         return (recordLength + Long.BYTES - 1) / Long.BYTES;
+    }
+
+    /** Tells of the changes to the user's tables, before the commit. */
+    void show(final StateObserver observer)
+    {
+        for (int i = 0; i < length; i += 2)
+        {
+            final boolean isRemoved = Arena.NULL == records[i + 1];
+            final long record = records[isRemoved ? i : i + 1];
+            final int table = Tables.numberOf(tables.arena, record);
+            if (table > 0)
+            {
+                final UnsafeBuffer chunk = tables.arena.chunk(record);
+                observer.onRow(table, TreeRecord.copyOfKey(chunk, Arena.offset(record)),
+                    isRemoved ? null : TreeRecord.copyOfValue(chunk, Arena.offset(record)));
+            }
+        }
     }
 
     /** Gives up the old records. Returns the number of changes. */

@@ -1,5 +1,6 @@
 package io.ukehi.typed;
 
+import io.ukehi.internal.observe.StateView;
 import io.ukehi.records.Codec;
 import io.ukehi.records.KeyCodec;
 import io.ukehi.records.MalformedBytesException;
@@ -14,6 +15,7 @@ import io.ukehi.table.RefusedException.Reason;
 import io.ukehi.table.TableMachine;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -56,7 +58,9 @@ import org.agrona.DirectBuffer;
 public abstract class TypedMachine<C, Q, R> extends TableMachine
 {
     private static final String MESSAGES = "messages of type ";
-    private static final String NUMBERED_MESSAGES = "numbered " + MESSAGES;
+    static final String NUMBERED_MESSAGES = "numbered " + MESSAGES;
+    static final String KEYS = "keys of table ";
+    static final String VALUES = "values of table ";
 
     final Encoder encoder = new Encoder(services());
 
@@ -101,6 +105,7 @@ public abstract class TypedMachine<C, Q, R> extends TableMachine
         declare("commands", given.commands(), always);
         declare("queries", given.queries(), always);
         declare("replies", given.replies(), always);
+        ((StateView.Decorated)services()).decorate(rows -> new TypedView(this, rows));
         return given;
     }
 
@@ -110,6 +115,18 @@ public abstract class TypedMachine<C, Q, R> extends TableMachine
         final Declared plain = declared.get(MESSAGES + number);
         declare(NUMBERED_MESSAGES + number, plain.codec, plain.since);
         declared.remove(MESSAGES + number);
+    }
+
+    /** Null if nothing is declared under this name. */
+    Codec<?> codecOf(final String name)
+    {
+        return declared.containsKey(name) ? declared.get(name).codec : null;
+    }
+
+    List<Codec<?>> codecsOfPlainMessages()
+    {
+        return declared.keySet().stream().filter(name -> name.startsWith(MESSAGES)).<Codec<?>>map(this::codecOf)
+            .toList();
     }
 
     boolean hasNumbered(final int number)
@@ -146,8 +163,8 @@ public abstract class TypedMachine<C, Q, R> extends TableMachine
     {
         final BufferTable rows = table(number);
         final FirstVersion since = new FirstVersion(encoder);
-        declare("keys of table " + number, keys, since);
-        declare("values of table " + number, values, since);
+        declare(KEYS + number, keys, since);
+        declare(VALUES + number, values, since);
         return new Table<>(rows, keys, values, this, since, new IndexRow(number, context, services()));
     }
 

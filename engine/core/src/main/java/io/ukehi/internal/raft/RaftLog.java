@@ -9,7 +9,7 @@ import org.agrona.DirectBuffer;
  * a new entry just because an earlier one with the same index was durable. All methods are called by the duty-cycle
  * thread. A storage error is thrown as an exception and stops the node: it is never retried.
  */
-public interface RaftLog
+public interface RaftLog extends EntrySource
 {
     /** Result of {@link #termAt(long)} for an index that the log does not have. */
     long UNKNOWN_TERM = -1;
@@ -18,6 +18,7 @@ public interface RaftLog
     long firstIndex();
 
     /** Index of the newest entry, durable or not; 0 in a new log. */
+    @Override
     long lastIndex();
 
     /** Term of the newest entry, 0 in a new log. */
@@ -61,6 +62,7 @@ public interface RaftLog
     long append(int type, long term, long token, long clusterTimeNs, DirectBuffer payload, int offset, int length);
 
     /** A new cursor for {@link #read} and {@link #verify}. Allocates: once, at start. */
+    @Override
     EntryCursor newCursor();
 
     /**
@@ -100,6 +102,7 @@ public interface RaftLog
      * @return length of the run in bytes. 0 if there is nothing to read; {@link Refusal#DAMAGED} if the first entry
      * cannot be read. A run never crosses a segment, and ends before an entry that is damaged.
      */
+    @Override
     int read(long fromIndex, long toIndex, int maxBytes, EntryCursor cursor);
 
     /**

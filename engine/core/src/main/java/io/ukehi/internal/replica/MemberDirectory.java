@@ -6,6 +6,7 @@ import io.ukehi.internal.log.HardStateFile;
 import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.SegmentedLog;
+import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.internal.storage.Storage;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.NanoClock;
@@ -26,7 +27,7 @@ public record MemberDirectory(
     implements AutoCloseable
 {
     /** Holds the snapshots, within a member's directory. */
-    public static final String SNAPSHOT_DIRECTORY = "snapshot";
+    public static final String SNAPSHOT_DIRECTORY = SnapshotStore.DIRECTORY;
 
     /**
      * Opens a directory, and recovers the log.

@@ -3,8 +3,8 @@ package io.ukehi.internal.replica;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.ukehi.internal.snapshot.SnapshotChunk;
+import io.ukehi.internal.snapshot.SnapshotChunks;
 import io.ukehi.internal.snapshot.SnapshotException;
-import io.ukehi.internal.snapshot.SnapshotInput;
 import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.statemachine.SnapshotWriter;
 import org.agrona.DirectBuffer;
@@ -21,7 +21,7 @@ final class RecordReader
         void onRecord(int kind, DirectBuffer buffer, int offset, int length);
     }
 
-    private final SnapshotInput input;
+    private final SnapshotChunks input;
     private final Sink sink;
     /** The first part of a record that continues in the next chunk. */
     private final ExpandableArrayBuffer staged = new ExpandableArrayBuffer();
@@ -29,7 +29,7 @@ final class RecordReader
     private int chunk;
     private boolean isEnded;
 
-    RecordReader(final SnapshotInput input, final Sink sink)
+    RecordReader(final SnapshotChunks input, final Sink sink)
     {
         this.input = input;
         this.sink = sink;

@@ -1,8 +1,8 @@
 package io.ukehi.internal.replica;
 
 import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.snapshot.SnapshotChunks;
 import io.ukehi.internal.snapshot.SnapshotException;
-import io.ukehi.internal.snapshot.SnapshotInput;
 import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.internal.statemachine.CommandApplier;
 import io.ukehi.statemachine.SnapshotLoader;
@@ -21,7 +21,7 @@ final class StateLoad
     private static final long PATIENCE_NS = 100_000_000L;
 
     private final CommandApplier applier;
-    private final SnapshotInput input;
+    private final SnapshotChunks input;
     private final Configuration agreed;
     private final SnapshotLoader loader;
     private final SnapshotLoader pushes;
@@ -37,7 +37,7 @@ final class StateLoad
     private long waitingSinceNs;
     private int waitsAtOneTime;
 
-    StateLoad(final CommandApplier applier, final SnapshotInput input)
+    StateLoad(final CommandApplier applier, final SnapshotChunks input)
     {
         this.applier = applier;
         this.input = input;

@@ -1,11 +1,11 @@
 package io.ukehi.internal.segment;
 
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
 import io.ukehi.internal.checksum.Crc32c;
 import io.ukehi.internal.storage.StorageFile;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
-
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * The first 4096 bytes of a segment. Three sectors of 512 bytes are in use. Each is written as a whole.

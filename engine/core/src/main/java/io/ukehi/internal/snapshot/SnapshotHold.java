@@ -7,7 +7,7 @@ public class SnapshotHold implements AutoCloseable
     volatile boolean isClosed;
     volatile boolean isDamaged;
 
-    SnapshotHold(final SnapshotManifest manifest)
+    public SnapshotHold(final SnapshotManifest manifest)
     {
         this.manifest = manifest;
     }

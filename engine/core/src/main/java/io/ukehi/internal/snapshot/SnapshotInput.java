@@ -12,7 +12,7 @@ import org.agrona.DirectBuffer;
  * <p>
  * The duty-cycle thread calls all methods except those of {@link SnapshotJob}.
  */
-public final class SnapshotInput extends SnapshotHold implements SnapshotJob
+public final class SnapshotInput extends SnapshotHold implements SnapshotJob, SnapshotChunks
 {
     /** As long as a part, so that the next one is read while the present one is used. */
     private static final int AHEAD_LENGTH = 16 * 1024 * 1024;
@@ -41,7 +41,7 @@ public final class SnapshotInput extends SnapshotHold implements SnapshotJob
         this.closedParts = partOf(fromChunk);
     }
 
-    /** Moves to a chunk. Earlier ones are no longer needed. Never falls. */
+    @Override
     public void position(final int chunk)
     {
         position = chunk;
@@ -53,19 +53,19 @@ public final class SnapshotInput extends SnapshotHold implements SnapshotJob
         return position;
     }
 
-    /** Whether a chunk, at {@link #position()} or later, can be read now. */
+    @Override
     public boolean isReady(final int chunk)
     {
         return chunk < readyTo;
     }
 
-    /** The buffer that contains a ready chunk. */
+    @Override
     public DirectBuffer buffer(final int chunk)
     {
         return parts[partOf(chunk)].file().buffer();
     }
 
-    /** Offset of a chunk's header in {@link #buffer(int)}. */
+    @Override
     public int offset(final int chunk)
     {
         return (chunk - SnapshotFiles.firstChunkOf(partOf(chunk), manifest.chunkLength())) * manifest.chunkLength();

@@ -1,10 +1,10 @@
 package io.ukehi.internal.snapshot;
 
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
 import io.ukehi.internal.checksum.Crc32c;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
-
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * Describes a snapshot, so that a reader can check that it is complete. The manifest file and the offer that a leader

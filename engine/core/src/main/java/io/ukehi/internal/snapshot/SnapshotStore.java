@@ -29,6 +29,9 @@ import java.util.stream.Stream;
  */
 public final class SnapshotStore
 {
+    /** Its usual name, within a member's directory. */
+    public static final String DIRECTORY = "snapshot";
+
     private final Storage storage;
     private final SnapshotConfig config;
     private final SnapshotWorker worker;

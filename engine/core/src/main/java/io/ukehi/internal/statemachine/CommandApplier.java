@@ -8,9 +8,9 @@ import io.ukehi.internal.assertion.CoverageMark;
 import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.EntryCursor;
+import io.ukehi.internal.raft.EntrySource;
 import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.Failure;
-import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.raft.Refusal;
 import io.ukehi.raft.Role;
 import io.ukehi.statemachine.QueryFailedException;
@@ -61,7 +61,7 @@ public final class CommandApplier
      */
     private static final int MAX_RUN_LENGTH = 1024 * 1024;
 
-    private final RaftLog log;
+    private final EntrySource log;
     private final AppliedListener listener;
     private final EntryCursor cursor;
     private final CommandEntryDecoder commandEntry = new CommandEntryDecoder();
@@ -96,7 +96,10 @@ public final class CommandApplier
      *                       Otherwise a long reply may stop some nodes only.
      */
     public CommandApplier(
-        final RaftLog log, final StateMachine stateMachine, final AppliedListener listener, final int maxReplyLength)
+        final EntrySource log,
+        final StateMachine stateMachine,
+        final AppliedListener listener,
+        final int maxReplyLength)
     {
         this.log = log;
         this.listener = listener;
@@ -255,7 +258,7 @@ public final class CommandApplier
     /**
      * Applies committed entries, at most {@code maxEntries}.
      *
-     * @param commitIndex last committed entry, at most {@link RaftLog#lastIndex()}. An older commit index does no harm.
+     * @param commitIndex last committed entry, at most the log's last index. An older commit index does no harm.
      * @param maxEntries  1 or more; limits the time in this duty cycle. No entry follows in this call once as many
      *                    timers have fired.
      * @return number of applied entries, no-ops included.

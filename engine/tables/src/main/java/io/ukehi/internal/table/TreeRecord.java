@@ -109,6 +109,22 @@ public final class TreeRecord
         return offset + KEY_OFFSET + keyLength(chunk, offset);
     }
 
+    public static byte[] copyOfKey(final UnsafeBuffer chunk, final int offset)
+    {
+        final byte[] key = new byte[keyLength(chunk, offset)];
+        chunk.getBytes(offset + KEY_OFFSET, key);
+
+        return key;
+    }
+
+    public static byte[] copyOfValue(final UnsafeBuffer chunk, final int offset)
+    {
+        final byte[] value = new byte[valueLength(chunk, offset)];
+        chunk.getBytes(valueOffset(chunk, offset), value);
+
+        return value;
+    }
+
     public static long version(final UnsafeBuffer chunk, final int offset)
     {
         return chunk.getLong(offset + VERSION_OFFSET);

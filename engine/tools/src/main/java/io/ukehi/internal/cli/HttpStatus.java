@@ -13,6 +13,8 @@ import io.ukehi.internal.cli.common.Output;
 import io.ukehi.internal.client.ClusterIdentities;
 import io.ukehi.internal.http.StatusRequest;
 import io.ukehi.raft.MemberState;
+import org.json.JSONObject;
+
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -25,7 +27,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.json.JSONObject;
 
 /**
  * Asks the members' HTTP endpoints for their status. An endpoint has the number of the client port, unless it is set to

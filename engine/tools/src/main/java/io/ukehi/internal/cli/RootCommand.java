@@ -17,6 +17,7 @@ import io.ukehi.internal.cli.kv.TransactionCommand;
 import io.ukehi.internal.cli.kv.WatchCommand;
 import io.ukehi.internal.cli.offline.ArchiveCommand;
 import io.ukehi.internal.cli.offline.RecoverQuorumCommand;
+import io.ukehi.internal.cli.offline.ReplayCommand;
 import io.ukehi.internal.cli.offline.RestoreCommand;
 import io.ukehi.internal.cli.offline.WalCommand;
 import io.ukehi.internal.os.FileErrors;
@@ -89,6 +90,7 @@ final class RootCommand
         COMMANDS.put("backup", BackupCommand.class);
         COMMANDS.put("archive", ArchiveCommand.class);
         COMMANDS.put("restore", RestoreCommand.class);
+        COMMANDS.put("replay", ReplayCommand.class);
         COMMANDS.put("bridge", BridgeCommand.class);
         COMMANDS.put("wal", WalCommand.class);
         COMMANDS.put("recover-quorum", RecoverQuorumCommand.class);

@@ -10,6 +10,8 @@ import io.ukehi.client.MemberVersions;
 import io.ukehi.internal.cli.common.ClusterCommand;
 import io.ukehi.internal.cli.common.Output;
 import io.ukehi.internal.events.VersionText;
+import picocli.CommandLine.Command;
+
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,7 +20,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
-import picocli.CommandLine.Command;
 
 /** {@code ukehi status}: asks each member for its status, whether it leads or not. */
 @Command(

@@ -1,0 +1,62 @@
+package io.ukehi.internal.observe;
+
+import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
+
+/** Shows a state machine's rows, and decodes its bytes. What it cannot decode, it returns as it is. */
+public interface StateView
+{
+    /** For a machine that has no rows and no codecs. */
+    StateView NONE = new StateView()
+    {
+    };
+
+    /** A reply that refuses a command. */
+    record Refusal(String reason)
+    {
+    }
+
+    /** The services of a machine with tables are also this, so that a typed machine can add its codecs. */
+    interface Decorated
+    {
+        void decorate(UnaryOperator<StateView> decorator);
+    }
+
+    /** Visits the key and the value of each row in the order of the keys. Returns false if there is no such table. */
+    default boolean visit(final int table, final BiConsumer<byte[], byte[]> visitor)
+    {
+        return false;
+    }
+
+    default Object command(final byte[] bytes)
+    {
+        return bytes;
+    }
+
+    /** The value of a reply, or a {@link Refusal}. */
+    default Object reply(final byte[] bytes)
+    {
+        return bytes;
+    }
+
+    /** Whether the messages to a topic or a session say more than the changed rows. */
+    default boolean isShown(final boolean isOfTopic, final long target)
+    {
+        return true;
+    }
+
+    default Object message(final byte[] bytes)
+    {
+        return bytes;
+    }
+
+    default Object key(final int table, final byte[] bytes)
+    {
+        return bytes;
+    }
+
+    default Object value(final int table, final byte[] bytes)
+    {
+        return bytes;
+    }
+}

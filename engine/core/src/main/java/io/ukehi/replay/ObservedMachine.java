@@ -1,0 +1,291 @@
+package io.ukehi.replay;
+
+import io.ukehi.internal.observe.StateObserver;
+import io.ukehi.internal.observe.StateView;
+import io.ukehi.internal.raft.EntryCursor;
+import io.ukehi.internal.statemachine.CommandLayout;
+import io.ukehi.internal.statemachine.EntryHeader;
+import io.ukehi.internal.statemachine.SenderState;
+import io.ukehi.replay.ReplayStep.Outcome;
+import io.ukehi.statemachine.Callback;
+import io.ukehi.statemachine.CommandHeader;
+import io.ukehi.statemachine.ForwardingStateMachine;
+import io.ukehi.statemachine.Reply;
+import io.ukehi.statemachine.Services;
+import io.ukehi.statemachine.SessionEnd;
+import io.ukehi.statemachine.StateMachine;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.agrona.DirectBuffer;
+
+/** Stands between the applier and a state machine, and notes what each call does. */
+final class ObservedMachine extends ForwardingStateMachine
+{
+    private record Step(
+        long index,
+        Instant time,
+        Callback callback,
+        long id,
+        String sender,
+        Object command,
+        Outcome outcome,
+        Object result,
+        List<Message> messages,
+        List<Row> rows) implements ReplayStep
+    {
+    }
+
+    private record Key(int table, ByteBuffer bytes)
+    {
+    }
+
+    StateView view = StateView.NONE;
+    Supplier<EntryCursor> entry;
+    boolean isWatching;
+
+    private final ArrayDeque<ReplayStep> steps = new ArrayDeque<>();
+    private final List<ReplayStep.Message> messages = new ArrayList<>();
+    private final Map<Key, byte[]> rows = new LinkedHashMap<>();
+
+    ObservedMachine(final StateMachine machine)
+    {
+        super(machine);
+    }
+
+    /** The oldest step that was not polled; null if there is none. */
+    ReplayStep poll()
+    {
+        return steps.poll();
+    }
+
+    @Override
+    public void onStart(final Services services)
+    {
+        super.onStart(new ObservedServices(services));
+    }
+
+    @Override
+    public void onCommand(
+        final CommandHeader header, final DirectBuffer buffer, final int offset, final int length, final Reply reply)
+    {
+        if (!isWatching)
+        {
+            super.onCommand(header, buffer, offset, length, reply);
+            return;
+        }
+        watch(Callback.COMMAND, header.sessionId(), header, () ->
+        {
+            super.onCommand(header, buffer, offset, length, reply);
+
+            return view.reply(copyOf(reply.buffer(0), 0, reply.length()));
+        });
+    }
+
+    @Override
+    public void onTimer(final CommandHeader header, final long timerId)
+    {
+        watchEvent(Callback.TIMER, timerId, () -> super.onTimer(header, timerId));
+    }
+
+    @Override
+    public void onSessionOpened(final long sessionId, final long clusterTimeNs)
+    {
+        watchEvent(Callback.SESSION_OPENED, sessionId, () -> super.onSessionOpened(sessionId, clusterTimeNs));
+    }
+
+    @Override
+    public void onSessionClosed(final long sessionId, final long clusterTimeNs, final SessionEnd reason)
+    {
+        watchEvent(Callback.SESSION_CLOSED, sessionId, () -> super.onSessionClosed(sessionId, clusterTimeNs, reason));
+    }
+
+    @Override
+    public void onNewTerm(final CommandHeader header)
+    {
+        watchEvent(Callback.NEW_TERM, header.term(), () -> super.onNewTerm(header));
+    }
+
+    @Override
+    public void onRulesVersionRaised(final CommandHeader header)
+    {
+        watchEvent(Callback.RULES_VERSION_RAISED, header.rulesVersion(), () -> super.onRulesVersionRaised(header));
+    }
+
+    @Override
+    public void onSkipped(final CommandHeader header, final Callback callback, final long id)
+    {
+        super.onSkipped(header, callback, id);
+        if (isWatching)
+        {
+            add(callback, Callback.COMMAND == callback ? header.sessionId() : id, header, Outcome.FAILED, null);
+        }
+    }
+
+    private void watchEvent(final Callback callback, final long id, final Runnable call)
+    {
+        if (!isWatching)
+        {
+            call.run();
+            return;
+        }
+        watch(callback, id, null, () ->
+        {
+            call.run();
+
+            return null;
+        });
+    }
+
+    private void watch(final Callback callback, final long id, final CommandHeader header, final Supplier<Object> call)
+    {
+        Outcome outcome = Outcome.FAILED;
+        Object result = null;
+        try
+        {
+            result = call.get();
+            outcome = result instanceof StateView.Refusal ? Outcome.REFUSED : Outcome.APPLIED;
+        }
+        finally
+        {
+            add(callback, id, header, outcome,
+                result instanceof final StateView.Refusal refusal ? refusal.reason() : result);
+        }
+    }
+
+    private void add(
+        final Callback callback, final long id, final CommandHeader header, final Outcome outcome, final Object result)
+    {
+        final boolean isCommand = Callback.COMMAND == callback;
+        if (isCommand || Callback.TIMER == callback || Outcome.FAILED == outcome || !rows.isEmpty() ||
+            !messages.isEmpty())
+        {
+            final EntryCursor at = entry.get();
+            steps.add(new Step(at.index(), Instant.EPOCH.plusNanos(at.clusterTimeNs()), callback, id,
+                isCommand ? senderOf((EntryHeader)header) : null,
+                isCommand ? view.command(CommandLayout.commandOf(at)) : null, outcome, result, List.copyOf(messages),
+                rows.entrySet().stream()
+                    .map(row -> rowOf(row.getKey().table, row.getKey().bytes.array(), row.getValue())).toList()));
+        }
+        messages.clear();
+        rows.clear();
+    }
+
+    ReplayStep.Row rowOf(final int table, final byte[] key, final byte[] value)
+    {
+        return new ReplayStep.Row(table, view.key(table, key), null == value ? null : view.value(table, value));
+    }
+
+    private static String senderOf(final EntryHeader header)
+    {
+        final SenderState sender = null == header.session() ? null : header.session().sender();
+
+        return null != sender ? sender.name() : null == header.client() ? null : header.client().name();
+    }
+
+    private static byte[] copyOf(final DirectBuffer buffer, final int offset, final int length)
+    {
+        final byte[] bytes = new byte[length];
+        buffer.getBytes(offset, bytes);
+
+        return bytes;
+    }
+
+    private final class ObservedServices implements Services, StateObserver
+    {
+        private final Services engine;
+
+        ObservedServices(final Services engine)
+        {
+            this.engine = engine;
+        }
+
+        @Override
+        public void onStart(final StateView ofMachine)
+        {
+            view = ofMachine;
+        }
+
+        @Override
+        public boolean isWatching()
+        {
+            return isWatching;
+        }
+
+        @Override
+        public void onRow(final int table, final byte[] key, final byte[] value)
+        {
+            rows.put(new Key(table, ByteBuffer.wrap(key)), value);
+        }
+
+        @Override
+        public long push(final long sessionId, final DirectBuffer buffer, final int offset, final int length)
+        {
+            return onMessage(false, sessionId, engine.push(sessionId, buffer, offset, length), buffer, offset, length);
+        }
+
+        @Override
+        public long publish(final long topic, final DirectBuffer buffer, final int offset, final int length)
+        {
+            return onMessage(true, topic, engine.publish(topic, buffer, offset, length), buffer, offset, length);
+        }
+
+        private long onMessage(
+            final boolean isOfTopic,
+            final long target,
+            final long number,
+            final DirectBuffer buffer,
+            final int offset,
+            final int length)
+        {
+            if (isWatching && number > 0 && view.isShown(isOfTopic, target))
+            {
+                messages.add(
+                    new ReplayStep.Message(isOfTopic, target, number, view.message(copyOf(buffer, offset, length))));
+            }
+
+            return number;
+        }
+
+        @Override
+        public long lastPublished(final long topic)
+        {
+            return engine.lastPublished(topic);
+        }
+
+        @Override
+        public boolean schedule(final long timerId, final long deadlineNs)
+        {
+            return engine.schedule(timerId, deadlineNs);
+        }
+
+        @Override
+        public int timerLimit()
+        {
+            return engine.timerLimit();
+        }
+
+        @Override
+        public boolean cancel(final long timerId)
+        {
+            return engine.cancel(timerId);
+        }
+
+        @Override
+        public boolean close(final long sessionId)
+        {
+            return engine.close(sessionId);
+        }
+
+        @Override
+        public void report(final Throwable problem)
+        {
+            engine.report(problem);
+        }
+    }
+}

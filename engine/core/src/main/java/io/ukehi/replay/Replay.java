@@ -1,0 +1,189 @@
+package io.ukehi.replay;
+
+import io.ukehi.internal.archive.Moment;
+import io.ukehi.internal.archive.Timeline;
+import io.ukehi.internal.archive.Timelines;
+import io.ukehi.internal.replica.Replayer;
+import io.ukehi.log.StorageException;
+import io.ukehi.statemachine.StateMachine;
+import io.ukehi.statemachine.StateMachineException;
+import java.nio.file.Path;
+import java.time.ZoneId;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.agrona.CloseHelper;
+
+/**
+ * Runs what a cluster has recorded through a state machine, as a member would, and compares it with the recorded
+ * checks. It reads an archive, a backup, or the data directory of a stopped member, and changes nothing there.
+ * <pre>{@code
+ * try (Replay replay = Replay.of(Path.of("/mnt/archive")).from("2030-01-08 14:00").to("2030-01-08 14:05"))
+ * {
+ *     replay.run(new Wallet(), step -> System.out.println(step.command() + " " + step.rows()));
+ * }
+ * }</pre>
+ * A moment is an index, a time such as {@code 2030-01-08T14:01:30Z}, or {@code latest}. A time without a zone is in
+ * that of the JVM. One thread uses a replay, and the state machine runs on that thread.
+ */
+public final class Replay implements AutoCloseable
+{
+    private final Path path;
+    private int groupId = Timelines.ONLY_GROUP;
+    private Moment from;
+    private Moment to = Moment.LATEST;
+    private Timelines timelines;
+    private ObservedMachine machine;
+    private Replayer replayer;
+
+    private Replay(final Path path)
+    {
+        this.path = Objects.requireNonNull(path, "path");
+    }
+
+    /** Prepares a replay. If an archive has the histories of several clusters, you can name the directory of one. */
+    public static Replay of(final Path path)
+    {
+        return new Replay(path);
+    }
+
+    /** Chooses the group, if the cluster has several. */
+    public Replay group(final int id)
+    {
+        if (id < 0)
+        {
+            throw new IllegalArgumentException("a group's id is 0 or more: " + id);
+        }
+        groupId = id;
+
+        return this;
+    }
+
+    /**
+     * Sets the first entry that the listener gets. The replay begins at the nearest snapshot before it. By default it
+     * begins as early as it can. The entry of the oldest snapshot cannot be replayed, and is left out.
+     *
+     * @throws IllegalArgumentException if the text is no moment.
+     */
+    public Replay from(final String moment)
+    {
+        from = Moment.parse(moment, ZoneId.systemDefault());
+
+        return this;
+    }
+
+    /**
+     * Sets the last entry that is applied; {@code latest} by default.
+     *
+     * @throws IllegalArgumentException if the text is no moment.
+     */
+    public Replay to(final String moment)
+    {
+        to = Moment.parse(moment, ZoneId.systemDefault());
+
+        return this;
+    }
+
+    /**
+     * Replays the entries, once. Afterwards the state machine has the state after the last one, until {@link #close()}.
+     *
+     * @param stateMachine a new one, which was never started.
+     * @param listener     gets each command and timer, and each other call that has an effect. Null is much faster.
+     * @return the index of the last entry.
+     * @throws IllegalArgumentException if a moment is ambiguous or not covered. The message says what is covered.
+     * @throws StorageException         if a file is damaged or cannot be read. The message names it.
+     * @throws IllegalStateException    if the state machine departs from the recorded checks.
+     * @throws StateMachineException    if the state machine throws, and cannot undo the call.
+     */
+    public long run(final StateMachine stateMachine, final Consumer<ReplayStep> listener)
+    {
+        return run(stateMachine, listener, from);
+    }
+
+    /**
+     * Reaches the state after the last entry on the shortest way, from the nearest snapshot. Otherwise this is like
+     * {@link #run}, without a listener.
+     */
+    public long load(final StateMachine stateMachine)
+    {
+        return run(stateMachine, null, to);
+    }
+
+    private long run(final StateMachine stateMachine, final Consumer<ReplayStep> listener, final Moment begin)
+    {
+        if (null != timelines)
+        {
+            throw new IllegalStateException("this replay has run: create another one");
+        }
+        timelines = new Timelines(path, groupId);
+        final Timeline.Range range = Timeline.find(timelines.open(), begin, to);
+        final long beforeIndex = null == listener && begin == to ? range.toIndex() : range.fromIndex() - 1;
+
+        machine = new ObservedMachine(stateMachine);
+        replayer = new Replayer(range.recording().startFor(beforeIndex), machine, () ->
+        {
+            for (ReplayStep step = machine.poll(); null != step; step = machine.poll())
+            {
+                listener.accept(step);
+            }
+        });
+        machine.entry = replayer::entry;
+        replayer.start();
+        replayer.applyTo(beforeIndex);
+        machine.isWatching = null != listener;
+        replayer.applyTo(range.toIndex());
+
+        return range.toIndex();
+    }
+
+    /**
+     * Visits the rows of a table after the last entry, in the order of their keys. The store is table 1.
+     *
+     * @throws IllegalArgumentException if the state machine has no such table.
+     */
+    public void forEachRow(final int table, final Consumer<ReplayStep.Row> visitor)
+    {
+        replayer();
+        if (!machine.view.visit(table, (key, value) -> visitor.accept(machine.rowOf(table, key, value))))
+        {
+            throw new IllegalArgumentException("the state machine has no table " + table);
+        }
+    }
+
+    /** The digest after the last entry, as {@code ukehi status} has shown it at that index; 0 if there is none. */
+    public long stateDigest()
+    {
+        return replayer().stateDigest();
+    }
+
+    /**
+     * The last check at which the state was the recorded one. Later entries were not compared. It is 0 if the entries
+     * have no check, or the state machine has no digest.
+     */
+    public long checkedIndex()
+    {
+        return replayer().checks().passedIndex();
+    }
+
+    /** The first check before which replies differed from the recorded ones, although the state did not; or 0. */
+    public long otherRepliesIndex()
+    {
+        return replayer().checks().otherRepliesIndex();
+    }
+
+    private Replayer replayer()
+    {
+        if (null == replayer)
+        {
+            throw new IllegalStateException("there is no state yet: call run or load first");
+        }
+
+        return replayer;
+    }
+
+    /** Stops the state machine, and releases the files. */
+    @Override
+    public void close()
+    {
+        CloseHelper.closeAll(replayer, timelines);
+    }
+}

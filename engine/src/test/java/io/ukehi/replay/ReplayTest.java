@@ -1,0 +1,212 @@
+package io.ukehi.replay;
+
+import io.ukehi.Await;
+import io.ukehi.internal.cli.offline.ReplayCommand;
+import io.ukehi.internal.cli.offline.RestoreCommand;
+import io.ukehi.internal.os.FreePorts;
+import io.ukehi.node.NodeContext;
+import io.ukehi.node.NodeCounters;
+import io.ukehi.node.UkehiNode;
+import io.ukehi.records.Codec;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.json.JSONObject;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Replays of what one embedded member has recorded. */
+@Tag("cluster")
+@Timeout(120)
+class ReplayTest
+{
+    private static final Codec<Bank.Command> COMMANDS = Codec.of(Bank.Command.class);
+    private static final int[] PORTS = FreePorts.pick(2);
+    private static final String MEMBERS = "1=localhost:" + PORTS[0] + ":" + PORTS[1];
+
+    @TempDir
+    private static Path root;
+    private static long refusedIndex;
+    private static long failedIndex;
+
+    private static UkehiNode launch(final Path directory, final Bank bank)
+    {
+        return UkehiNode.launch(new NodeContext()
+            .memberId(1)
+            .members(MEMBERS)
+            .dataDirectoryName(directory.resolve("data").toString())
+            .archiveDirectoryName(directory.resolve("archive").toString())
+            .segmentLength(2 * 1024 * 1024)
+            .errorHandler(error -> {})
+            .stateMachine(bank));
+    }
+
+    private static long submit(final UkehiNode node, final Bank.Command command)
+    {
+        return node.submit(COMMANDS.encode(command)).join().index();
+    }
+
+    @BeforeAll
+    static void record()
+    {
+        try (UkehiNode node = launch(root, new Bank()))
+        {
+            submit(node, new Bank.Pay("ann", 10));
+            Await.await(() -> node.counter(NodeCounters.Kind.CHECKED_INDEX) > 0);
+            refusedIndex = submit(node, new Bank.Pay("ann", -11));
+            failedIndex = submit(node, new Bank.Audit("ann"));
+            submit(node, new Bank.Pay("b\"ob\n", 5));
+            submit(node, new Bank.Close("ann"));
+            Await.await(() -> 0 == node.counter(NodeCounters.Kind.TIMER_COUNT) &&
+                node.counter(NodeCounters.Kind.CHECKED_INDEX) > failedIndex + 3);
+        }
+    }
+
+    private static Replay archive()
+    {
+        return Replay.of(root.resolve("archive"));
+    }
+
+    private static List<ReplayStep> steps(final Replay replay, final Bank bank)
+    {
+        final List<ReplayStep> steps = new ArrayList<>();
+        try (replay)
+        {
+            replay.run(bank, steps::add);
+        }
+
+        return steps;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"archive", "data"})
+    void shouldShowWhatEachCommandAndTimerHasDone(final String directory)
+    {
+        final List<ReplayStep> steps = steps(Replay.of(root.resolve(directory)), new Bank());
+        final long closeIndex = steps.get(4).index();
+
+        assertEquals(List.of(
+            "COMMAND Pay[account=ann, amount=10] APPLIED 10 [Row[table=1, key=ann, value=10]]",
+            "COMMAND Pay[account=ann, amount=-11] REFUSED overdrawn []",
+            "COMMAND Audit[account=ann] FAILED null []",
+            "COMMAND Pay[account=b\"ob\n, amount=5] APPLIED 5 [Row[table=1, key=b\"ob\n, value=5]]",
+            "COMMAND Close[account=ann] APPLIED 0 [Row[table=2, key=" + closeIndex + ", value=ann]]",
+            "TIMER null APPLIED null [Row[table=2, key=" + closeIndex + ", value=null], " +
+            "Row[table=1, key=ann, value=null]]"),
+            steps.stream().map(step -> step.callback() + " " + step.command() + " " + step.outcome() + " " +
+            step.result() + " " + step.rows()).toList());
+        assertEquals(
+            List.of(new ReplayStep.Message(true, Bank.TOPIC, 1, new Bank.Paid("ann", 10))), steps.get(0).messages());
+        assertEquals(List.of(), steps.get(1).messages());
+    }
+
+    @Test
+    void shouldShowOnlyTheEntriesOfARange()
+    {
+        final String time = steps(archive(), new Bank()).get(1).time().toString();
+
+        assertEquals(List.of(refusedIndex, failedIndex),
+            steps(archive().from(time).to("" + failedIndex), new Bank()).stream().map(ReplayStep::index).toList());
+    }
+
+    @Test
+    void shouldShowATableAsOfAnIndex()
+    {
+        try (Replay replay = archive().to("" + failedIndex))
+        {
+            final List<ReplayStep.Row> rows = new ArrayList<>();
+            replay.load(new Bank());
+            replay.forEachRow(1, rows::add);
+
+            assertEquals(List.of(new ReplayStep.Row(1, "ann", 10L)), rows);
+            assertThrows(IllegalArgumentException.class, () -> replay.forEachRow(3, rows::add));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"FEE, the state differs in table 1", "THROWS, 'was applied, but now throws'"})
+    void shouldFailWhereABuildDeparts(final Bank.Change change, final String reason)
+    {
+        final String message =
+            assertThrows(IllegalStateException.class, () -> steps(archive(), new Bank(change))).getMessage();
+
+        assertTrue(message.contains(reason), message);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "WORDS", "AUDITS"})
+    void shouldPassABuildWithTheSameStates(final Bank.Change change)
+    {
+        try (Replay replay = archive())
+        {
+            replay.run(new Bank(change), null);
+
+            assertTrue(replay.checkedIndex() > failedIndex);
+            assertEquals(Bank.Change.WORDS == change, replay.otherRepliesIndex() > refusedIndex);
+        }
+    }
+
+    @Test
+    void shouldKeepAFailureThatWasRecordedAfterTheMomentOfARestore(@TempDir final Path restored)
+    {
+        assertEquals(0, new CommandLine(new RestoreCommand()).execute(root.resolve("archive").toString(), "--to",
+            "" + failedIndex, "--members", MEMBERS, "--member", "1", "--directory", restored + "/data"));
+
+        try (UkehiNode node = launch(restored, new Bank(Bank.Change.AUDITS)))
+        {
+            submit(node, new Bank.Pay("ann", 1));
+        }
+        assertEquals(11L, steps(Replay.of(restored.resolve("archive")), new Bank()).getLast().result());
+    }
+
+    private static String print(final int exitCode, final String... args)
+    {
+        final PrintStream out = System.out;
+        final ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
+        try
+        {
+            assertEquals(exitCode, new CommandLine(new ReplayCommand())
+                .setExecutionExceptionHandler((failure, command, parsed) -> 1).execute(Stream.concat(
+                Stream.of(root.resolve("archive").toString()), Stream.of(args)).toArray(String[]::new)));
+        }
+        finally
+        {
+            System.setOut(out);
+        }
+
+        return printed.toString(StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void shouldPrintLinesOfJson()
+    {
+        final List<JSONObject> ofAnn =
+            print(0, "--machine", Bank.class.getName(), "--key", "ann").lines().map(JSONObject::new).toList();
+
+        assertEquals(List.of("applied", "refused", "failed", "applied"),
+            ofAnn.stream().map(line -> line.getString("outcome")).toList());
+        assertEquals("Pay", ofAnn.getFirst().query("/command/@type"));
+        assertEquals(10, ofAnn.getFirst().query("/messages/0/content/balance"));
+        assertEquals("timer", ofAnn.getLast().getString("kind"));
+        assertEquals("{\"table\":1,\"key\":\"b\\\"ob\\u000a\",\"value\":5}\n",
+            print(0, "--machine", Bank.class.getName(), "--table", "1"));
+        assertEquals("", print(1, "--quiet"));
+    }
+}

@@ -1,0 +1,33 @@
+package io.ukehi.table;
+
+import io.ukehi.internal.observe.StateView;
+import java.util.function.BiConsumer;
+import org.agrona.DirectBuffer;
+
+/** Shows the tables of a machine to a replay. */
+record TableView(Tables tables) implements StateView
+{
+    @Override
+    public boolean visit(final int table, final BiConsumer<byte[], byte[]> visitor)
+    {
+        final Rows rows = table > 0 ? tables.find(table) : null;
+        if (null == rows)
+        {
+            return false;
+        }
+        for (final TableCursor cursor = new TableCursor().begin(rows, true); cursor.next();)
+        {
+            visitor.accept(copyOf(cursor.key()), copyOf(cursor.value()));
+        }
+
+        return true;
+    }
+
+    private static byte[] copyOf(final DirectBuffer buffer)
+    {
+        final byte[] bytes = new byte[buffer.capacity()];
+        buffer.getBytes(0, bytes);
+
+        return bytes;
+    }
+}

@@ -1,0 +1,169 @@
+package io.ukehi.internal.cli.offline;
+
+import io.ukehi.internal.cli.common.Output;
+import io.ukehi.internal.http.Json;
+import io.ukehi.internal.raft.DifferentStateException;
+import io.ukehi.replay.Replay;
+import io.ukehi.replay.ReplayStep;
+import io.ukehi.statemachine.StateMachine;
+import io.ukehi.statemachine.StateMachineException;
+import io.ukehi.statemachine.UnknownEntryTypeException;
+import io.ukehi.statemachine.UnknownRulesException;
+import java.io.IOException;
+import java.io.OutputStreamWriter;
+import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code ukehi replay PATH}: what a state machine does with the entries that a cluster has recorded. */
+@Command(
+    name = "replay",
+    description = "Runs an archive, a backup or a stopped member's data directory through a state machine, and " +
+        "prints each command and timer as a line of JSON. Changes nothing. Exit code 1 if the state machine " +
+        "departs from the recorded checks, or a file is damaged or missing.")
+public final class ReplayCommand implements Callable<Integer>
+{
+    /** Lines between two looks whether anybody still reads them. */
+    private static final int FLUSH_INTERVAL = 1024;
+
+    @Mixin
+    private UserMachine machine;
+
+    @Option(
+        names = "--from",
+        paramLabel = "MOMENT",
+        description = "The first entry: an index, or a time such as 14:01 or \"2030-01-08 14:01:30+02:00\".")
+    private String from;
+
+    @Option(names = "--to", paramLabel = "MOMENT", description = "The last entry. Default: latest.")
+    private String to = "latest";
+
+    @Option(
+        names = "--key",
+        paramLabel = "TEXT",
+        description = "Prints only what changes a row with this key or this part of a key, and the commands that " +
+            "name it and change no row.")
+    private String key;
+
+    @Option(
+        names = "--table",
+        paramLabel = "N",
+        description = "Prints the rows of this table after the last entry, in place of the commands. The store is 1.")
+    private Integer table;
+
+    @Option(names = "--quiet", description = "Prints no command, and only compares with the recorded checks.")
+    private boolean isQuiet;
+
+    @Option(names = "--group", paramLabel = "ID", description = "The group, if the cluster has several.")
+    private Integer group;
+
+    @Parameters(index = "0", paramLabel = "PATH", description = "An archive, a backup, or a data directory.")
+    private Path path;
+
+    private PrintStream results;
+    private PrintWriter out;
+    private long lineCount;
+
+    /** Ends the replay when nobody reads its output any more. */
+    private static final class OutputClosed extends RuntimeException
+    {
+        private static final long serialVersionUID = 1L;
+    }
+
+    @Override
+    public Integer call() throws IOException
+    {
+        if (null != table && (null != from || isQuiet) || isQuiet && null != key)
+        {
+            throw new IllegalStateException("--table goes only with --to and --key, and --quiet not with --key");
+        }
+
+        results = System.out;
+        out = new PrintWriter(new OutputStreamWriter(results, StandardCharsets.UTF_8));
+        // What the state machine prints must not get between the lines.
+        System.setOut(System.err);
+        try (UserMachine user = machine; Replay replay = Replay.of(path).to(to))
+        {
+            Optional.ofNullable(from).ifPresent(replay::from);
+            Optional.ofNullable(group).ifPresent(replay::group);
+            run(replay, user.create());
+
+            return 0;
+        }
+        catch (final OutputClosed ignore)
+        {
+            return 0;
+        }
+        catch (final RuntimeException ex)
+        {
+            out.flush();
+            throw explained(ex);
+        }
+        finally
+        {
+            System.setOut(results);
+        }
+    }
+
+    private RuntimeException explained(final RuntimeException ex)
+    {
+        final boolean isOfMachine = ex instanceof DifferentStateException || ex instanceof StateMachineException ||
+            ex instanceof UnknownRulesException || ex instanceof UnknownEntryTypeException;
+        if (isOfMachine && null != ex.getCause() && machine.isGiven())
+        {
+            ex.getCause().printStackTrace();
+        }
+
+        return !isOfMachine ? ex : new IllegalStateException(ex.getMessage() +
+            (machine.isGiven() ? "" : ". If the cluster does not run the built-in store, add --jar"));
+    }
+
+    private void run(final Replay replay, final StateMachine stateMachine)
+    {
+        final long index = null != table ? replay.load(stateMachine) :
+            replay.run(stateMachine, isQuiet ? null : this::onStep);
+        if (null != table)
+        {
+            replay.forEachRow(table, row ->
+            {
+                if (null == key || StepText.mentions(row.key(), key))
+                {
+                    print(StepText.of(row));
+                }
+            });
+        }
+        out.flush();
+
+        System.err.println("replayed up to entry " + index + ", state digest " + Output.hex(replay.stateDigest()) +
+            (0 == replay.checkedIndex() ? ". No check was compared" :
+            ". The state is the recorded one up to entry " + replay.checkedIndex()) +
+            (0 == replay.otherRepliesIndex() ? "" :
+            ", but replies differ, first before entry " + replay.otherRepliesIndex()));
+    }
+
+    private void onStep(final ReplayStep step)
+    {
+        if (null == key || step.rows().stream().anyMatch(row -> StepText.mentions(row.key(), key)) ||
+            step.rows().isEmpty() && StepText.mentions(step.command(), key))
+        {
+            print(StepText.of(step));
+        }
+    }
+
+    private void print(final Map<String, Object> line)
+    {
+        out.println(Json.of(line));
+        if (0 == ++lineCount % FLUSH_INTERVAL && results.checkError())
+        {
+            throw new OutputClosed();
+        }
+    }
+}
