@@ -105,7 +105,7 @@ class ArchitectureTest
         "internal.replica,      'fencing log raft statemachine internal.storage internal.log internal.snapshot " +
             "internal.raft internal.consensus internal.statemachine internal.checks internal.timing codecs.client " +
             "codecs.entry internal.archive', 'agrona'",
-        "replay,                'log statemachine internal', 'agrona'",
+        "replay,                'log push statemachine internal', 'agrona'",
         "testkit,               'fencing log once raft statemachine internal codecs', 'agrona'",
         "internal.events,       '', 'agrona'",
         "internal.thread,       '', 'agrona'",
@@ -354,7 +354,7 @@ class ArchitectureTest
             .and().haveNameNotMatching(".*\\.fencing\\.(FileFencingGuard|GuardFile).*")
             .and().doNotHaveFullyQualifiedName(SettingsFile.class.getName())
             .and().haveNameNotMatching(".*\\.archive\\.(FileArchive|Archive|Timelines)(\\$.*)?")
-            .and().doNotHaveFullyQualifiedName("io.ukehi.replay.Replay")
+            .and().haveNameNotMatching(".*\\.replay\\.(Replay|ArchiveReader)")
             // Unit tests call it, with the file of a stored description.
             .and().doNotHaveFullyQualifiedName("io.ukehi.records.Schema")
             .and().doNotHaveFullyQualifiedName("io.ukehi.typed.TypedTester")

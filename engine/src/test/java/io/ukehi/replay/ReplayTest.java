@@ -1,6 +1,8 @@
 package io.ukehi.replay;
 
 import io.ukehi.Await;
+import io.ukehi.example.Manual;
+import io.ukehi.example.PagePrograms;
 import io.ukehi.internal.cli.offline.ReplayCommand;
 import io.ukehi.internal.cli.offline.RestoreCommand;
 import io.ukehi.internal.os.FreePorts;
@@ -173,6 +175,13 @@ class ReplayTest
             submit(node, new Bank.Pay("ann", 1));
         }
         assertEquals(11L, steps(Replay.of(restored.resolve("archive")), new Bank()).getLast().result());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"backup.md, Replay", "read-models.md, After a long pause"})
+    void shouldCompileTheProgramOfTheManual(final String page, final String section, @TempDir final Path classes)
+    {
+        assertEquals(1, PagePrograms.compile(Manual.section(Manual.page(page), section), classes));
     }
 
     private static String print(final int exitCode, final String... args)

@@ -1,8 +1,10 @@
 package io.ukehi.replay;
 
+import io.ukehi.internal.archive.Recording;
 import io.ukehi.internal.observe.StateObserver;
 import io.ukehi.internal.observe.StateView;
 import io.ukehi.internal.raft.EntryCursor;
+import io.ukehi.internal.replica.Replayer;
 import io.ukehi.internal.statemachine.CommandLayout;
 import io.ukehi.internal.statemachine.EntryHeader;
 import io.ukehi.internal.statemachine.SenderState;
@@ -21,13 +23,16 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 
 /** Stands between the applier and a state machine, and notes what each call does. */
 final class ObservedMachine extends ForwardingStateMachine
 {
-    private record Step(
+    /** @param header of a command; otherwise null. */
+    record Step(
+        CommandHeader header,
         long index,
         Instant time,
         Callback callback,
@@ -41,27 +46,56 @@ final class ObservedMachine extends ForwardingStateMachine
     {
     }
 
+    private record Header(
+        long index, long term, long fencingToken, long clusterTimeNs, long sessionId, long correlationId)
+        implements CommandHeader
+    {
+    }
+
     private record Key(int table, ByteBuffer bytes)
     {
     }
 
     StateView view = StateView.NONE;
-    Supplier<EntryCursor> entry;
-    boolean isWatching;
 
-    private final ArrayDeque<ReplayStep> steps = new ArrayDeque<>();
+    private final boolean isDecoding;
+    private final ArrayDeque<Step> steps = new ArrayDeque<>();
     private final List<ReplayStep.Message> messages = new ArrayList<>();
     private final Map<Key, byte[]> rows = new LinkedHashMap<>();
+    private Supplier<EntryCursor> entry;
+    private boolean hasListener;
+    private boolean isWatching;
 
-    ObservedMachine(final StateMachine machine)
+    /** @param isDecoding false if the steps need no rows, and keep their bytes. */
+    ObservedMachine(final StateMachine machine, final boolean isDecoding)
     {
         super(machine);
+        this.isDecoding = isDecoding;
     }
 
-    /** The oldest step that was not polled; null if there is none. */
-    ReplayStep poll()
+    /** The listener is called between two entries, so that what it throws is no failure of the state machine. */
+    Replayer replayerFrom(final Recording.Start start, final Consumer<? super Step> listener)
     {
-        return steps.poll();
+        final Replayer replayer = new Replayer(start, this, () ->
+        {
+            while (!steps.isEmpty())
+            {
+                listener.accept(steps.remove());
+            }
+        });
+        entry = replayer::entry;
+        hasListener = null != listener;
+
+        return replayer;
+    }
+
+    /** Applies the entries up to the second index. The listener gets those after the first. */
+    void replay(final Replayer replayer, final long beforeIndex, final long toIndex)
+    {
+        replayer.start();
+        replayer.applyTo(beforeIndex);
+        isWatching = hasListener;
+        replayer.applyTo(toIndex);
     }
 
     @Override
@@ -166,7 +200,9 @@ final class ObservedMachine extends ForwardingStateMachine
             !messages.isEmpty())
         {
             final EntryCursor at = entry.get();
-            steps.add(new Step(at.index(), Instant.EPOCH.plusNanos(at.clusterTimeNs()), callback, id,
+            final Header copy = !isCommand ? null :
+                new Header(at.index(), at.term(), at.token(), at.clusterTimeNs(), id, header.correlationId());
+            steps.add(new Step(copy, at.index(), Instant.EPOCH.plusNanos(at.clusterTimeNs()), callback, id,
                 isCommand ? senderOf((EntryHeader)header) : null,
                 isCommand ? view.command(CommandLayout.commandOf(at)) : null, outcome, result, List.copyOf(messages),
                 rows.entrySet().stream()
@@ -208,13 +244,13 @@ final class ObservedMachine extends ForwardingStateMachine
         @Override
         public void onStart(final StateView ofMachine)
         {
-            view = ofMachine;
+            view = isDecoding ? ofMachine : view;
         }
 
         @Override
         public boolean isWatching()
         {
-            return isWatching;
+            return isWatching && isDecoding;
         }
 
         @Override

@@ -118,19 +118,9 @@ public final class Replay implements AutoCloseable
         final Timeline.Range range = Timeline.find(timelines.open(), begin, to);
         final long beforeIndex = null == listener && begin == to ? range.toIndex() : range.fromIndex() - 1;
 
-        machine = new ObservedMachine(stateMachine);
-        replayer = new Replayer(range.recording().startFor(beforeIndex), machine, () ->
-        {
-            for (ReplayStep step = machine.poll(); null != step; step = machine.poll())
-            {
-                listener.accept(step);
-            }
-        });
-        machine.entry = replayer::entry;
-        replayer.start();
-        replayer.applyTo(beforeIndex);
-        machine.isWatching = null != listener;
-        replayer.applyTo(range.toIndex());
+        machine = new ObservedMachine(stateMachine, true);
+        replayer = machine.replayerFrom(range.recording().startFor(beforeIndex), listener);
+        machine.replay(replayer, beforeIndex, range.toIndex());
 
         return range.toIndex();
     }

@@ -24,7 +24,6 @@ import java.util.stream.IntStream;
 public record Archive(Path path, SortedMap<Integer, List<History>> groups, int groupCount)
 {
     private static final Pattern GROUP = Pattern.compile("group-(\\d{1,4})-of-(\\d{1,4})");
-    private static final Pattern IDENTITY = Pattern.compile("[0-9a-f]{16}");
 
     /** The directory of a group within an archive, with its slash; empty if the cluster has only one group. */
     static String parentOf(final int groupId, final int groupCount)
@@ -84,7 +83,7 @@ public record Archive(Path path, SortedMap<Integer, List<History>> groups, int g
         }
         for (final String child : names)
         {
-            if (GROUP.matcher(child).matches() || IDENTITY.matcher(child).matches())
+            if (GROUP.matcher(child).matches() || History.IDENTITY.matcher(child).matches())
             {
                 collect(directory, name.isEmpty() ? child : name + "/" + child, histories);
             }

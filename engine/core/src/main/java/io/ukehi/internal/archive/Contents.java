@@ -1,6 +1,7 @@
 package io.ukehi.internal.archive;
 
 import io.ukehi.log.StorageException;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -50,7 +51,7 @@ public record Contents(History history, List<ArchiveFile> snapshots, List<Archiv
 
     public Timeline timeline()
     {
-        return new Timeline(history.path(), spans().stream().map(Span::recording).toList(),
+        return new Timeline(history.path(), history.identity(), spans().stream().map(Span::recording).toList(),
             Stream.concat(snapshots.stream(), logs.stream()).mapToLong(ArchiveFile::last).max().orElse(0), gaps());
     }
 
@@ -91,7 +92,7 @@ public record Contents(History history, List<ArchiveFile> snapshots, List<Archiv
     }
 
     /** Reads every file, and describes each one that is damaged or does not continue the others. */
-    public List<String> damage()
+    public List<String> damage() throws IOException
     {
         final List<String> damage = new ArrayList<>();
         final Map<Long, List<ArchiveFile>> ends =
@@ -116,10 +117,22 @@ public record Contents(History history, List<ArchiveFile> snapshots, List<Archiv
             }
             catch (final StorageException ex)
             {
-                damage.add(ex.getMessage());
+                if (!isRetired(file))
+                {
+                    damage.add(ex.getMessage());
+                }
             }
         }
 
         return damage;
+    }
+
+    /** Whether retention has removed a file since it was listed. */
+    private boolean isRetired(final ArchiveFile file) throws IOException
+    {
+        final List<ArchiveFile> left = History.snapshotsIn(history.list());
+
+        return !left.isEmpty() && left.getFirst().last() >= file.last() && !left.contains(file) &&
+            !history.logsOf(List.of(file.hour())).contains(file);
     }
 }

@@ -6,6 +6,8 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -16,10 +18,20 @@ import java.util.stream.Stream;
  */
 public record History(ArchiveDirectory directory, String name)
 {
+    static final Pattern IDENTITY = Pattern.compile("[0-9a-f]{16}");
+
     /** @param parent the directory of the group, with its slash; empty if there is only one group. */
     static History of(final ArchiveDirectory directory, final String parent, final long identity)
     {
         return new History(directory, parent + HexFormat.of().toHexDigits(identity));
+    }
+
+    /** Of the cluster; 0 if the directory has got another name. */
+    long identity()
+    {
+        final Matcher last = IDENTITY.matcher(path().substring(path().lastIndexOf('/') + 1));
+
+        return last.matches() ? HexFormat.fromHexDigitsToLong(last.group()) : 0;
     }
 
     public String path()
@@ -93,8 +105,15 @@ public record History(ArchiveDirectory directory, String name)
             .max(Comparator.comparingLong(ArchiveFile::last)).orElse(ArchiveFile.ORIGIN);
     }
 
-    /** Lists all files, and reads none. */
+    /** Lists all files, and reads none. A listing may miss a file that appears meanwhile, so a gap needs two. */
     public Contents contents() throws IOException
+    {
+        final Contents contents = listAll();
+
+        return contents.gaps().isEmpty() ? contents : listAll();
+    }
+
+    private Contents listAll() throws IOException
     {
         final List<String> names = list();
 

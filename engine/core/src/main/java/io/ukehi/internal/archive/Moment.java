@@ -44,6 +44,11 @@ public final class Moment
         this.zone = zone;
     }
 
+    public static Moment of(final long index)
+    {
+        return new Moment("index " + index, index, null, null, null);
+    }
+
     /**
      * Reads a moment.
      *
@@ -59,7 +64,7 @@ public final class Moment
         }
         if (INDEX.matcher(text).matches())
         {
-            return new Moment("index " + text, Long.parseLong(text.replaceAll("[,_]", "")), null, null, null);
+            return of(Long.parseLong(text.replaceAll("[,_]", "")));
         }
 
         final Matcher parts = TIME.matcher(text);

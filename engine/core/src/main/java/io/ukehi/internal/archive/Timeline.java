@@ -12,11 +12,12 @@ import java.util.stream.Stream;
  * All that is recorded of one group of one cluster. It finds the entries that a person means.
  *
  * @param name       for a person.
+ * @param identity   of the cluster; 0 if the name does not tell it.
  * @param recordings the oldest first.
  * @param lastIndex  of the newest entry, which may lie after a gap and in no recording.
  * @param gaps       describes what is missing.
  */
-public record Timeline(String name, List<Recording> recordings, long lastIndex, List<String> gaps)
+public record Timeline(String name, long identity, List<Recording> recordings, long lastIndex, List<String> gaps)
 {
     /**
      * Some entries of a recording.

@@ -70,7 +70,7 @@ public final class Timelines implements AutoCloseable
 
     private Timeline timelineOf(final Recording recording)
     {
-        return new Timeline(path.toString(), List.of(recording), recording.lastIndex(), List.of());
+        return new Timeline(path.toString(), 0, List.of(recording), recording.lastIndex(), List.of());
     }
 
     private <T> T choose(final Map<Integer, T> groups)
@@ -78,7 +78,8 @@ public final class Timelines implements AutoCloseable
         if (ONLY_GROUP == groupId ? 1 != groups.size() : !groups.containsKey(groupId))
         {
             throw new IllegalArgumentException(
-                path + " has the groups " + new TreeSet<>(groups.keySet()) + ": choose one of them");
+                path + " has the groups " + new TreeSet<>(groups.keySet()) + ": choose one with --group, or name " +
+                "its directory");
         }
 
         return ONLY_GROUP == groupId ? groups.values().iterator().next() : groups.get(groupId);

@@ -223,6 +223,18 @@ class ArchiveTest
     }
 
     @Test
+    void shouldExcuseOnlyRetentionForAFileThatVanishesWhileItVerifies() throws IOException
+    {
+        threeFiles();
+        final Contents listed = contents();
+        Files.delete(pathOf(0));
+        assertEquals(1, listed.damage().size());
+
+        Files.createFile(Path.of(listed.history().pathOf(new ArchiveFile(4, 3, 3, 0))));
+        assertEquals(List.of(), listed.damage());
+    }
+
+    @Test
     void shouldReadEachEntryOnceWhenFilesOverlap() throws IOException
     {
         final Member first = new Member(1, 1 << 20).append(5, 100).work(6);

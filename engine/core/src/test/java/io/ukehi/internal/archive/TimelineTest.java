@@ -53,7 +53,7 @@ class TimelineTest
         final Moment end = Moment.parse(to, BERLIN);
 
         return Timeline.find(
-            List.of(new Timeline("a", List.of(recordings), recordings[recordings.length - 1].lastIndex(), List.of())),
+            List.of(new Timeline("a", 0, List.of(recordings), List.of(recordings).getLast().lastIndex(), List.of())),
             to.equals(from) ? end : null == from ? null : Moment.parse(from, BERLIN), end);
     }
 

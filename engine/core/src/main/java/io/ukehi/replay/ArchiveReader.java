@@ -1,0 +1,161 @@
+package io.ukehi.replay;
+
+import io.ukehi.internal.archive.Moment;
+import io.ukehi.internal.archive.Recording;
+import io.ukehi.internal.archive.Timeline;
+import io.ukehi.internal.archive.Timelines;
+import io.ukehi.internal.replica.Replayer;
+import io.ukehi.push.MessageListener;
+import io.ukehi.push.OtherHistoryException;
+import io.ukehi.push.Position;
+import io.ukehi.statemachine.CommandHeader;
+import io.ukehi.statemachine.StateMachine;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Gives a read model what it has missed, from an archive, and returns the position at which a subscription to the
+ * cluster goes on. The log has no messages, and does not say which commands were applied. So this replays it through a
+ * state machine, which must be new and of the cluster's build.
+ * <p>
+ * Each method returns at the archive's end. It passes on what the listener throws, and throws as {@link Replay#run}
+ * does, also if the archive lacks the position or has a gap after it. It throws an {@link OtherHistoryException} if the
+ * archive has no history of the position's cluster.
+ */
+public final class ArchiveReader
+{
+    /** Receives the commands that a {@code LogSubscriber} would have got. */
+    @FunctionalInterface
+    public interface CommandListener
+    {
+        /**
+         * Receives a command. The header and the buffer are valid during the call.
+         *
+         * @param next the position after this command. Store it together with the command's effect.
+         */
+        void onCommand(CommandHeader header, DirectBuffer buffer, int offset, int length, Position next);
+    }
+
+    private final Path archive;
+    private final Position from;
+    private long history;
+    /** The number of the topic's next message; 0 while it is not known. */
+    private long number;
+
+    private ArchiveReader(final Path archive, final Position from)
+    {
+        this.archive = archive;
+        this.from = from;
+        this.number = from.number();
+    }
+
+    /**
+     * Delivers the applied commands from a position on.
+     *
+     * @param archive the archive; with several groups, the directory of one group in it.
+     * @param from    the position of a {@code LogSubscriber}.
+     * @throws IllegalArgumentException if the position is one of a topic, or lies within a snapshot.
+     */
+    public static Position commands(
+        final Path archive, final StateMachine machine, final Position from, final CommandListener listener)
+    {
+        if (0 != from.number())
+        {
+            throw new IllegalArgumentException(from + " is the position of a topic, or of a read model that has " +
+                "loaded only a part of a snapshot: subscribe to the cluster with it");
+        }
+        final ArchiveReader reader = new ArchiveReader(archive, from);
+
+        return reader.run(machine, step ->
+        {
+            if (step.command() instanceof final byte[] command && ReplayStep.Outcome.FAILED != step.outcome())
+            {
+                listener.onCommand(step.header(), new UnsafeBuffer(command), 0, command.length,
+                    new Position(reader.history, step.index() + 1, 0));
+            }
+        });
+    }
+
+    /**
+     * Delivers the messages of a topic from a position on. If the position has no index, the listener's
+     * {@code onMissed} learns of messages that are older than the archive.
+     *
+     * @param archive the archive; with several groups, the directory of one group in it.
+     * @param from    the position of a subscription to this topic.
+     * @param decoder makes a message of its bytes, such as {@code Codec.of(Order.class)::decode}.
+     */
+    public static <M> Position messages(
+        final Path archive,
+        final StateMachine machine,
+        final long topic,
+        final Position from,
+        final Function<byte[], M> decoder,
+        final MessageListener<? super M> listener)
+    {
+        final ArchiveReader reader = new ArchiveReader(archive, from);
+
+        return reader.run(machine, step ->
+        {
+            for (final ReplayStep.Message message : step.messages())
+            {
+                if (message.isOfTopic() && topic == message.target() && message.number() >= reader.number)
+                {
+                    if (0 != reader.number && message.number() > reader.number)
+                    {
+                        listener.onMissed(reader.number, message.number() - 1);
+                    }
+                    reader.number = message.number() + 1;
+                    // The entry may have further messages, so the position stays at it.
+                    listener.onMessage(decoder.apply((byte[])message.content()), step.index(),
+                        new Position(reader.history, step.index(), reader.number));
+                }
+            }
+        });
+    }
+
+    private Position run(final StateMachine machine, final Consumer<ObservedMachine.Step> listener)
+    {
+        final Timeline timeline = timeline();
+        history = timeline.identity();
+        if (0 == from.index() && 0 == from.number() || from.index() > timeline.lastIndex())
+        {
+            return from;
+        }
+
+        final Timeline.Range range =
+            Timeline.find(List.of(timeline), 0 == from.index() ? null : Moment.of(from.index()), Moment.LATEST);
+        final Recording.Start start = range.recording().startFor(range.fromIndex() - 1);
+        if (0 != from.index() && start.index() >= from.index())
+        {
+            throw new IllegalArgumentException("index " + from.index() + " lies within a snapshot\n" + timeline);
+        }
+
+        final ObservedMachine observed = new ObservedMachine(machine, false);
+        try (Replayer replayer = observed.replayerFrom(start, listener))
+        {
+            observed.replay(replayer, range.fromIndex() - 1, range.toIndex());
+        }
+
+        return new Position(history, range.toIndex() + 1, number);
+    }
+
+    private Timeline timeline()
+    {
+        try (Timelines found = new Timelines(archive, Timelines.ONLY_GROUP))
+        {
+            final List<Timeline> all = found.open();
+            if (all.stream().anyMatch(timeline -> 0 == timeline.identity()) || 0 == from.history() && all.size() > 1)
+            {
+                throw new IllegalArgumentException(
+                    archive + " does not say which cluster is meant: name the directory that has its identity");
+            }
+
+            return all.stream().filter(timeline -> 0 == from.history() || from.history() == timeline.identity())
+                .findFirst().orElseThrow(() -> new OtherHistoryException(from));
+        }
+    }
+}

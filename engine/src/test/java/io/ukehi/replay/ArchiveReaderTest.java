@@ -1,0 +1,157 @@
+package io.ukehi.replay;
+
+import io.ukehi.Await;
+import io.ukehi.client.AsyncClient;
+import io.ukehi.client.ClientContext;
+import io.ukehi.internal.os.FreePorts;
+import io.ukehi.node.NodeContext;
+import io.ukehi.node.UkehiNode;
+import io.ukehi.push.MessageListener;
+import io.ukehi.push.OtherHistoryException;
+import io.ukehi.push.Position;
+import io.ukehi.records.Codec;
+import io.ukehi.tap.LogSubscriber;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.agrona.CloseHelper;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** A read model that was down catches up from the archive, and goes on with the running member. */
+@Tag("cluster")
+@Tag("long")
+@Timeout(120)
+class ArchiveReaderTest
+{
+    private static final Codec<Bank.Command> COMMANDS = Codec.of(Bank.Command.class);
+    private static final Codec<Bank.Paid> PAID = Codec.of(Bank.Paid.class);
+
+    @TempDir
+    private Path root;
+    private final int[] ports = FreePorts.pick(2);
+    private final List<Long> indexes = new ArrayList<>();
+    private UkehiNode node;
+
+    @AfterEach
+    void close()
+    {
+        CloseHelper.close(node);
+    }
+
+    private Path archive()
+    {
+        return root.resolve("archive");
+    }
+
+    /** A member that stops archives all its entries. */
+    private void restart()
+    {
+        close();
+        node = UkehiNode.launch(new NodeContext()
+            .memberId(1)
+            .members("1=localhost:" + ports[0] + ":" + ports[1])
+            .dataDirectoryName(root.resolve("data").toString())
+            .archiveDirectoryName(archive().toString())
+            .segmentLength(2 * 1024 * 1024)
+            .errorHandler(error -> {})
+            .stateMachine(new Bank()));
+    }
+
+    private void pay(final int count)
+    {
+        for (int i = 0; i < count; i++)
+        {
+            indexes.add(node.submit(COMMANDS.encode(new Bank.Pay("ann", 1))).join().index());
+        }
+    }
+
+    private ClientContext client()
+    {
+        return new ClientContext().embeddedDriver(true).endpoints("1=localhost:" + ports[1]);
+    }
+
+    @Test
+    void shouldDeliverEachCommandOnce()
+    {
+        restart();
+        pay(3);
+        final List<Long> got = new ArrayList<>();
+        final Position stored = follow(Position.ofIndex(1), got, 3);
+        pay(2);
+        node.submit(COMMANDS.encode(new Bank.Audit("ann"))).join();
+        pay(2);
+        restart();
+        pay(2);
+
+        // The read model fails once, and resumes at the position that it has stored.
+        final Position[] last = {stored};
+        assertThrows(ArithmeticException.class, () ->
+            ArchiveReader.commands(archive(), new Bank(), stored, (header, buffer, offset, length, next) ->
+            {
+                got.add(header.index() / (4 == got.size() ? 0 : 1));
+                last[0] = next;
+            }));
+        final Position end = ArchiveReader.commands(archive(), new Bank(), last[0], (header, buffer, at, length, to) ->
+        {
+            assertEquals(new Bank.Pay("ann", 1), COMMANDS.decode(buffer, at, length, 0));
+            got.add(header.index());
+        });
+        assertTrue(got.size() >= 7);
+        assertEquals(stored.history(), end.history());
+
+        pay(1);
+        follow(end, got, indexes.size());
+        assertEquals(indexes, got);
+        assertThrows(OtherHistoryException.class,
+            () -> ArchiveReader.commands(archive(), new Bank(), new Position(end.history() + 1, 1, 0), null));
+    }
+
+    private Position follow(final Position from, final List<Long> got, final int count)
+    {
+        try (LogSubscriber subscriber = LogSubscriber.from(client(), from))
+        {
+            while (got.size() < count)
+            {
+                subscriber.poll((header, buffer, offset, length) -> got.add(header.index()), Duration.ofMillis(100));
+            }
+
+            return subscriber.position();
+        }
+    }
+
+    @Test
+    void shouldDeliverEachMessageOnce()
+    {
+        restart();
+        pay(5);
+        restart();
+        final List<Position> positions = new CopyOnWriteArrayList<>();
+        ArchiveReader.messages(archive(), new Bank(), Bank.TOPIC, Position.FIRST, PAID::decode,
+            (message, index, next) -> positions.add(next));
+        assertEquals(5, positions.size());
+
+        final List<Long> balances = new CopyOnWriteArrayList<>();
+        final MessageListener<Bank.Paid> model = (message, index, next) -> balances.add(message.balance());
+        final Position end =
+            ArchiveReader.messages(archive(), new Bank(), Bank.TOPIC, positions.get(1), PAID::decode, model);
+        assertEquals(List.of(3L, 4L, 5L), balances);
+
+        pay(2);
+        try (AsyncClient client = AsyncClient.connect(client()))
+        {
+            client.subscribe(Bank.TOPIC, end, (bytes, index, next) -> model.onMessage(PAID.decode(bytes), index, next));
+            Await.await(() -> balances.contains(7L));
+        }
+        assertEquals(List.of(3L, 4L, 5L, 6L, 7L), balances);
+    }
+}
