@@ -22,7 +22,7 @@ for run in $(seq "${RUNS:-3}"); do
 done
 
 last=$(ukehi archive archive --output json | sed 's/.*"lastIndex":\([0-9]*\).*/\1/')
-for to in 1 $((last / 10)) "$last"; do
+for to in $((last / 10)) "$last"; do
     began=$(date +%s%N)
     UKEHI_JAVA_OPTS=-Xmx256m ukehi replay archive --quiet --to "$to" 2> replayed.txt || bad "$(cat replayed.txt)"
     echo "a replay of $to entries takes $((($(date +%s%N) - began) / 1000000)) ms"

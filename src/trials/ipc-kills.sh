@@ -20,6 +20,7 @@ uses_ipc()
 
 for id in 1 2 3; do start "$id" "$members"; done
 await_leader "$UKEHI_CLIENT_ENDPOINTS"
+: > client.log
 java 900 IpcCommands.java "1=ipc,$(clients 2 3)" "${COMMANDS:-1000000}" 10000 end > client.log 2>&1 &
 pids[client]=$!
 await 40 grep -q '^process' client.log || { bad "the client does not start: $(cat client.log)"; exit; }

@@ -1,10 +1,15 @@
 package io.ukehi.replay;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.ukehi.Await;
 import io.ukehi.client.AsyncClient;
 import io.ukehi.client.ClientContext;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.node.NodeContext;
+import io.ukehi.node.NodeCounters;
 import io.ukehi.node.UkehiNode;
 import io.ukehi.push.MessageListener;
 import io.ukehi.push.OtherHistoryException;
@@ -22,10 +27,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** A read model that was down catches up from the archive, and goes on with the running member. */
 @Tag("cluster")
@@ -73,6 +74,7 @@ class ArchiveReaderTest
         {
             indexes.add(node.submit(COMMANDS.encode(new Bank.Pay("ann", 1))).join().index());
         }
+        Await.await(() -> node.counter(NodeCounters.Kind.CHECKED_INDEX) > indexes.getLast());
     }
 
     private ClientContext client()
@@ -130,15 +132,54 @@ class ArchiveReaderTest
     }
 
     @Test
+    void shouldDeliverNothingFromABuildThatDeparts()
+    {
+        restart();
+        pay(5);
+        close();
+        node = null;
+
+        final List<Bank.Paid> got = new ArrayList<>();
+        assertThrows(IllegalStateException.class, () -> ArchiveReader.messages(archive(), new Bank(Bank.Change.FEE),
+            Bank.TOPIC, Position.FIRST, PAID::decode, (message, index, next) -> got.add(message)));
+        assertEquals(List.of(), got);
+    }
+
+    @Test
+    void shouldFollowTheArchiveWhileItGrows()
+    {
+        restart();
+        pay(1);
+        pay(1);
+        restart();
+
+        final List<Long> balances = new ArrayList<>();
+        ArchiveReader.messages(archive(), new Bank(), Bank.TOPIC, Position.FIRST, PAID::decode, (paid, index, next) ->
+        {
+            balances.add(paid.balance());
+            if (1 == paid.balance())
+            {
+                pay(1);
+                restart();
+            }
+        });
+        assertEquals(List.of(1L, 2L, 3L), balances);
+    }
+
+    @Test
     void shouldDeliverEachMessageOnce()
     {
         restart();
         pay(5);
         restart();
         final List<Position> positions = new CopyOnWriteArrayList<>();
-        ArchiveReader.messages(archive(), new Bank(), Bank.TOPIC, Position.FIRST, PAID::decode,
-            (message, index, next) -> positions.add(next));
-        assertEquals(5, positions.size());
+        try (AsyncClient client = AsyncClient.connect(client()))
+        {
+            client.subscribe(Bank.TOPIC, Position.FIRST, (bytes, index, next) -> positions.add(next));
+            Await.await(() -> 5 == positions.size());
+        }
+        // With the index, the reader begins at the nearest snapshot.
+        assertTrue(positions.get(1).index() >= indexes.get(1));
 
         final List<Long> balances = new CopyOnWriteArrayList<>();
         final MessageListener<Bank.Paid> model = (message, index, next) -> balances.add(message.balance());

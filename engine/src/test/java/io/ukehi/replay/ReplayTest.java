@@ -1,5 +1,9 @@
 package io.ukehi.replay;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.ukehi.Await;
 import io.ukehi.example.Manual;
 import io.ukehi.example.PagePrograms;
@@ -10,6 +14,10 @@ import io.ukehi.node.NodeContext;
 import io.ukehi.node.NodeCounters;
 import io.ukehi.node.UkehiNode;
 import io.ukehi.records.Codec;
+import io.ukehi.statemachine.CommandHeader;
+import io.ukehi.statemachine.Reply;
+import io.ukehi.table.RefusedException;
+import io.ukehi.table.TableMachine;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +25,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.agrona.DirectBuffer;
 import org.json.JSONObject;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -29,10 +38,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 /** Replays of what one embedded member has recorded. */
 @Tag("cluster")
 @Timeout(120)
@@ -44,6 +49,7 @@ class ReplayTest
 
     @TempDir
     private static Path root;
+    private static long firstIndex;
     private static long refusedIndex;
     private static long failedIndex;
 
@@ -69,7 +75,7 @@ class ReplayTest
     {
         try (UkehiNode node = launch(root, new Bank()))
         {
-            submit(node, new Bank.Pay("ann", 10));
+            firstIndex = submit(node, new Bank.Pay("ann", 10));
             Await.await(() -> node.counter(NodeCounters.Kind.CHECKED_INDEX) > 0);
             refusedIndex = submit(node, new Bank.Pay("ann", -11));
             failedIndex = submit(node, new Bank.Audit("ann"));
@@ -116,6 +122,27 @@ class ReplayTest
         assertEquals(
             List.of(new ReplayStep.Message(true, Bank.TOPIC, 1, new Bank.Paid("ann", 10))), steps.get(0).messages());
         assertEquals(List.of(), steps.get(1).messages());
+    }
+
+    @Test
+    void shouldShowTheRefusalOfAMachineWithTablesOfBytes()
+    {
+        final List<ReplayStep> steps = new ArrayList<>();
+        try (Replay replay = archive().to("" + firstIndex))
+        {
+            replay.run(new TableMachine()
+            {
+                @Override
+                protected void apply(
+                    final CommandHeader head, final DirectBuffer bytes, final int at, final int length, final Reply to)
+                {
+                    throw new RefusedException("closed today");
+                }
+            }, steps::add);
+        }
+
+        assertEquals(ReplayStep.Outcome.REFUSED, steps.getFirst().outcome());
+        assertEquals("closed today", steps.getFirst().result());
     }
 
     @Test

@@ -55,13 +55,19 @@ class WalletHistoryProcessTest
                 try (UkehiNode node = UkehiNode.launch(new NodeContext().memberId(1).members(args[1])
                     .dataDirectoryName(args[0]).archiveDirectoryName("archive").stateMachine(new Wallet())))
                 {
+                    long index = 0;
                     for (int i = 2; i < args.length; i++)
                     {
                         String[] words = args[i].split(" ");
                         long amount = Long.parseLong(words[1]);
                         Wallet.Command command = words.length == 3 ? new Wallet.Deposit(words[0], words[2], amount) :
                             new Wallet.Transfer(words[0], words[2], words[3], amount);
-                        System.out.println(node.submit(codec.encode(command)).join().index());
+                        index = node.submit(codec.encode(command)).join().index();
+                        System.out.println(index);
+                    }
+                    while (node.counter(NodeCounters.Kind.CHECKED_INDEX) < index)
+                    {
+                        Thread.sleep(10);
                     }
                 }
             }
@@ -167,6 +173,11 @@ class WalletHistoryProcessTest
 
         // Will the new build treat these commands alike?
         replay(1, "archive", "--jar", "generous.jar", "--quiet");
+        assertTrue(Files.readString(root.resolve("err")).contains("the state differs in table 1"));
+
+        // The installed build on the class path must not stand in for the new one.
+        java(1, File.pathSeparator + "wallet", UkehiTool.class.getName(),
+            "replay", "archive", "--jar", "generous.jar", "--machine", "com.example.wallet.Wallet", "--quiet");
         assertTrue(Files.readString(root.resolve("err")).contains("the state differs in table 1"));
 
         // What has a read model missed?

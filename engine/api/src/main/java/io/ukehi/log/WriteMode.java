@@ -11,7 +11,7 @@ public enum WriteMode
 
     /**
      * The log stores each batch into a shared mapping of its segment. While such a store waits for the file system, the
-     * JVM cannot collect garbage, so a frozen disk may stop all its threads.
+     * JVM cannot collect garbage, so a stalled or frozen disk may stop all its threads.
      */
     MAPPED,
 

@@ -22,9 +22,10 @@ import org.agrona.concurrent.UnsafeBuffer;
  * cluster goes on. The log has no messages, and does not say which commands were applied. So this replays it through a
  * state machine, which must be new and of the cluster's build.
  * <p>
- * Each method returns at the archive's end. It passes on what the listener throws, and throws as {@link Replay#run}
- * does, also if the archive lacks the position or has a gap after it. It throws an {@link OtherHistoryException} if the
- * archive has no history of the position's cluster.
+ * If the log has checks, the listener gets an item only when the next check has confirmed the machine's state. Each
+ * method returns near the archive's end, which it follows while members add to it. It passes on what the listener
+ * throws, and throws as {@link Replay#run} does, also if the archive lacks the position or has a gap after it. It
+ * throws an {@link OtherHistoryException} if the archive has no history of the position's cluster.
  */
 public final class ArchiveReader
 {
@@ -81,8 +82,8 @@ public final class ArchiveReader
     }
 
     /**
-     * Delivers the messages of a topic from a position on. If the position has no index, the listener's
-     * {@code onMissed} learns of messages that are older than the archive.
+     * Delivers the messages of a topic from a position on. If the position has no index, the replay begins after the
+     * archive's last gap or at its beginning, and the listener's {@code onMissed} learns of older messages.
      *
      * @param archive the archive; with several groups, the directory of one group in it.
      * @param from    the position of a subscription to this topic.
@@ -126,21 +127,34 @@ public final class ArchiveReader
             return from;
         }
 
-        final Timeline.Range range =
-            Timeline.find(List.of(timeline), 0 == from.index() ? null : Moment.of(from.index()), Moment.LATEST);
-        final Recording.Start start = range.recording().startFor(range.fromIndex() - 1);
+        // A position without an index cannot tell which span it needs, and no reader can pass a gap.
+        final long fromIndex = 0 != from.index() || timeline.recordings().isEmpty() ?
+            from.index() : timeline.recordings().getLast().firstIndex();
+        final Timeline.Range range = Timeline.find(List.of(timeline), Moment.of(fromIndex), Moment.LATEST);
+        // A subscription may have passed an entry of which it had not all messages yet. The number is exact.
+        final long beforeIndex = range.fromIndex() - (0 == from.number() ? 1 : 2);
+        final Recording.Start start = range.recording().startFor(beforeIndex);
         if (0 != from.index() && start.index() >= from.index())
         {
             throw new IllegalArgumentException("index " + from.index() + " lies within a snapshot\n" + timeline);
         }
 
         final ObservedMachine observed = new ObservedMachine(machine, false);
-        try (Replayer replayer = observed.replayerFrom(start, listener))
+        final CheckedSteps steps = new CheckedSteps(listener);
+        try (Replayer replayer = observed.replayerFrom(start, steps))
         {
-            observed.replay(replayer, range.fromIndex() - 1, range.toIndex());
-        }
+            steps.follow(replayer.checks());
+            long toIndex = range.toIndex();
+            observed.replay(replayer, beforeIndex, toIndex);
+            // The cluster has gone on meanwhile, perhaps further than its members keep their messages.
+            for (long newest = replayer.extend(); newest > toIndex; newest = replayer.extend())
+            {
+                toIndex = newest;
+                replayer.applyTo(toIndex);
+            }
 
-        return new Position(history, range.toIndex() + 1, number);
+            return new Position(history, Math.max(range.fromIndex(), steps.end(toIndex) + 1), number);
+        }
     }
 
     private Timeline timeline()

@@ -16,6 +16,7 @@ import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.Services;
 import io.ukehi.statemachine.SessionEnd;
 import io.ukehi.statemachine.StateMachine;
+import io.ukehi.statemachine.StateMachineException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -63,6 +64,9 @@ final class ObservedMachine extends ForwardingStateMachine
     private final List<ReplayStep.Message> messages = new ArrayList<>();
     private final Map<Key, byte[]> rows = new LinkedHashMap<>();
     private Supplier<EntryCursor> entry;
+    private Runnable delivery;
+    /** Why the present callback was undone; null if it was not. */
+    private String refusal;
     private boolean hasListener;
     private boolean isWatching;
 
@@ -76,13 +80,14 @@ final class ObservedMachine extends ForwardingStateMachine
     /** The listener is called between two entries, so that what it throws is no failure of the state machine. */
     Replayer replayerFrom(final Recording.Start start, final Consumer<? super Step> listener)
     {
-        final Replayer replayer = new Replayer(start, this, () ->
+        delivery = () ->
         {
             while (!steps.isEmpty())
             {
                 listener.accept(steps.remove());
             }
-        });
+        };
+        final Replayer replayer = new Replayer(start, this, delivery);
         entry = replayer::entry;
         hasListener = null != listener;
 
@@ -95,7 +100,16 @@ final class ObservedMachine extends ForwardingStateMachine
         replayer.start();
         replayer.applyTo(beforeIndex);
         isWatching = hasListener;
-        replayer.applyTo(toIndex);
+        try
+        {
+            replayer.applyTo(toIndex);
+        }
+        catch (final StateMachineException ex)
+        {
+            // The listener sees the call that has thrown.
+            delivery.run();
+            throw ex;
+        }
     }
 
     @Override
@@ -180,15 +194,16 @@ final class ObservedMachine extends ForwardingStateMachine
     {
         Outcome outcome = Outcome.FAILED;
         Object result = null;
+        refusal = null;
         try
         {
             result = call.get();
-            outcome = result instanceof StateView.Refusal ? Outcome.REFUSED : Outcome.APPLIED;
+            refusal = result instanceof final StateView.Refusal ofReply ? ofReply.reason() : refusal;
+            outcome = null != refusal ? Outcome.REFUSED : Outcome.APPLIED;
         }
         finally
         {
-            add(callback, id, header, outcome,
-                result instanceof final StateView.Refusal refusal ? refusal.reason() : result);
+            add(callback, id, header, outcome, Outcome.REFUSED == outcome ? refusal : result);
         }
     }
 
@@ -257,6 +272,12 @@ final class ObservedMachine extends ForwardingStateMachine
         public void onRow(final int table, final byte[] key, final byte[] value)
         {
             rows.put(new Key(table, ByteBuffer.wrap(key)), value);
+        }
+
+        @Override
+        public void onRefused(final String reason)
+        {
+            refusal = String.valueOf(reason);
         }
 
         @Override

@@ -8,7 +8,7 @@ import io.ukehi.log.StorageException;
 import io.ukehi.statemachine.StateMachine;
 import io.ukehi.statemachine.StateMachineException;
 import java.nio.file.Path;
-import java.time.ZoneId;
+import java.time.Clock;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.agrona.CloseHelper;
@@ -66,7 +66,7 @@ public final class Replay implements AutoCloseable
      */
     public Replay from(final String moment)
     {
-        from = Moment.parse(moment, ZoneId.systemDefault());
+        from = Moment.parse(moment, Clock.systemDefaultZone());
 
         return this;
     }
@@ -78,7 +78,7 @@ public final class Replay implements AutoCloseable
      */
     public Replay to(final String moment)
     {
-        to = Moment.parse(moment, ZoneId.systemDefault());
+        to = Moment.parse(moment, Clock.systemDefaultZone());
 
         return this;
     }

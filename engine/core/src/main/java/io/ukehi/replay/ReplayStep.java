@@ -17,7 +17,7 @@ public interface ReplayStep
     {
         /** The call has returned. */
         APPLIED,
-        /** A typed machine or the store has refused the command, and changed nothing. */
+        /** A machine with tables or the store has refused the call, and changed nothing. */
         REFUSED,
         /** The call has thrown in the cluster, or an operator has passed over it. */
         FAILED
@@ -67,7 +67,7 @@ public interface ReplayStep
     /** How the call has ended. */
     Outcome outcome();
 
-    /** The reply to a command, or the reason for its refusal; null for a failure and for any other callback. */
+    /** The reply to a command, or the reason for a refusal; otherwise null. */
     Object result();
 
     /** The messages that the call has sent. */

@@ -1,5 +1,6 @@
 package io.ukehi.node;
 
+import io.ukehi.internal.archive.ArchiveException;
 import io.ukehi.internal.archive.ArchiveLink;
 import io.ukehi.internal.archive.ArchivePolicy;
 import io.ukehi.internal.archive.Archiver;
@@ -26,6 +27,7 @@ final class NodeArchive implements AutoCloseable
 
     private final NodeContext context;
     private NodeThread thread;
+    private ErrorLog errors;
     private volatile boolean isEnding;
     private volatile boolean isGivenUp;
 
@@ -34,8 +36,9 @@ final class NodeArchive implements AutoCloseable
         this.context = context;
     }
 
-    void start(final String threadName, final ErrorLog errors)
+    void start(final String threadName, final ErrorLog errorLog)
     {
+        errors = errorLog;
         final Archiver archiver = new Archiver(
             new Archiver.Member(
                 context.clusterId(), context.groupId(), context.groups(), context.memberId(),
@@ -104,5 +107,11 @@ final class NodeArchive implements AutoCloseable
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
         isGivenUp = true;
+        if (null != thread && thread.isAlive())
+        {
+            errors.onError(new ArchiveException("member " + context.memberId() + " stops although its archive ends " +
+                "with entry " + link.end.last() + ", because the archive is slow or does not answer. Another member " +
+                "or the next start adds the remaining entries", null));
+        }
     }
 }

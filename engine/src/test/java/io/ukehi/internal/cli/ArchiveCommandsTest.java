@@ -239,6 +239,7 @@ class ArchiveCommandsTest
         assertEquals(0, run("replay", files(".backup").getFirst().toString(), "--table", "1"), () -> printed);
         assertTrue(printed.contains("\"key\":\"long\""));
 
+        final String first = files(".backup").getFirst().getParent().getFileName().toString();
         assertEquals(1, restore("new", "--to", "1"));
         assertTrue(printed.matches("(?s).*index 1 is not covered.*covers entries \\d+ to .*"), printed);
         assertEquals(0, restore("new", "--to", Long.toString(index), "--dry-run"));
@@ -247,6 +248,9 @@ class ArchiveCommandsTest
         final String identity = new JSONObject(printed.lines().toList().getLast()).getString("clusterIdentity");
         assertEquals(1, restore("other", "--to", "latest", "--identity", identity));
         assertTrue(printed.contains("had other entries"), printed);
+        assertEquals(1, run("restore", archive(), "--members", members.replace("localhost", "127.0.0.1"),
+            "--member", "1", "--directory", root + "/other", "--to", Long.toString(index), "--identity", identity));
+        assertTrue(printed.contains("the same text for --members"), printed);
         assertEquals(0, restore("other", "--to", Long.toString(index), "--identity", identity), () -> printed);
 
         // A member that joins learns the identity from whichever configuration it gets first.
@@ -265,9 +269,31 @@ class ArchiveCommandsTest
         }
         launch("new", 1, context -> context);
         assertEquals(List.of("good", "x".repeat(200_000)), List.of(get(0, "a"), get(0, "long")));
-        assertTrue(groups.group(0).term() > Terms.SKIPPED);
+        final long term = groups.group(0).term();
+        assertTrue(term > Terms.SKIPPED);
         assertEquals(1, groups.group(0).counter(NodeCounters.Kind.RULES_VERSION_HELD));
+        close();
+
+        // A second restore to the same moment must not repeat the fencing tokens of the first.
+        assertEquals(0, restore("again", "--to", Long.toString(index), "--cluster", first), () -> printed);
+        launch("again", 1, context -> context);
+        put(0, "a", "again");
+        assertTrue(groups.group(0).term() > term + Terms.SKIPPED);
         assertEquals(List.of(), errors);
+    }
+
+    @Test
+    void shouldFindAWordOfAKey()
+    {
+        launch("data", 1, context -> context);
+        Stream.of("order/4711", "order/47110", "4711", "x4711").forEach(key -> put(0, key, "v"));
+        close();
+
+        assertEquals(0, run("replay", archive(), "--key", "4711"), () -> printed);
+        assertEquals(List.of("order/4711", "4711"), printed.lines().filter(line -> line.startsWith("{"))
+            .map(line -> new JSONObject(line).query("/rows/0/key")).toList());
+        assertEquals(1, run("replay", archive(), "--to", "1", "--quiet"));
+        assertTrue(printed.contains("No check was compared"), printed);
     }
 
     @Test

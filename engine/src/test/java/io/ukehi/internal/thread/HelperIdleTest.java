@@ -8,12 +8,16 @@ import io.ukehi.internal.log.SegmentedLog;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.log.Durability;
 import java.nio.file.Path;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentRunner;
+import org.agrona.concurrent.NoOpIdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -125,6 +129,44 @@ class HelperIdleTest
         assertTrue(helper.isAlive());
         pauseNs.set(0);
         helper.join();
+    }
+
+    @Test
+    void shouldWaitForAHelperToEndAlthoughTheCallerIsInterrupted() throws InterruptedException
+    {
+        final Thread caller = Thread.currentThread();
+        final CountDownLatch working = new CountDownLatch(1);
+        final AgentRunner runner = new AgentRunner(NoOpIdleStrategy.INSTANCE, error -> {}, null, new Agent()
+        {
+            @Override
+            public int doWork()
+            {
+                working.countDown();
+                return 0;
+            }
+
+            @Override
+            public void onClose()
+            {
+                caller.interrupt();
+                for (int i = 0; i < 100; i++)
+                {
+                    LockSupport.parkNanos(1_000_000);
+                }
+            }
+
+            @Override
+            public String roleName()
+            {
+                return "helper";
+            }
+        });
+        AgentRunner.startOnThread(runner);
+        working.await();
+
+        HelperIdle.end(runner);
+        assertTrue(Thread.interrupted());
+        assertTrue(runner.isClosed());
     }
 
     private static void await(final String what, final BooleanSupplier condition)

@@ -320,7 +320,12 @@ public abstract class TableMachine implements StateMachine
         tables.rollBack();
         services.forget();
         isEnding = false;
-        return null == thrown ? RefusedException.STATE_LIMIT : thrown;
+        final RefusedException refusal = null == thrown ? RefusedException.STATE_LIMIT : thrown;
+        if (null != tables.observer && tables.observer.isWatching())
+        {
+            tables.observer.onRefused(refusal.getMessage());
+        }
+        return refusal;
     }
 
     @Override

@@ -18,4 +18,7 @@ public interface StateObserver
      * @param value null if the row is removed.
      */
     void onRow(int table, byte[] key, byte[] value);
+
+    /** A callback was refused, and its changes are undone. */
+    void onRefused(String reason);
 }

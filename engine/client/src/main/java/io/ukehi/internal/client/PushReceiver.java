@@ -50,10 +50,11 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
     private final PushRecordDecoder record = new PushRecordDecoder();
     /** A leader of an earlier version may send messages from before the index that was asked for. */
     private final long firstIndex;
-    /** The parts of {@link #position()}. The index stays 0 in a subscription that began with a plain number. */
+    /** The parts of {@link #position()}. The index is 0 until it is known, and always for a session. */
     private long history;
     private long nextIndex;
     private long next;
+    private final boolean isProgressWanted;
     /** Whether the leader runs a version without records of progress. */
     private boolean isProgressRefused;
     /** The index from which on messages are wanted, while their first number is not known; then 0. */
@@ -97,6 +98,7 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
         next = from.number();
         sinceIndex = 0 == next ? nextIndex : 0;
         firstIndex = sinceIndex;
+        isProgressWanted = 0 != nextIndex;
         receiver = new StreamReceiver(SourceKind.PUSH, (long)ordinal << Integer.SIZE, WINDOW_LENGTH, intervalNs, this);
         source = new UnsafeBuffer(new byte[HEAD_LENGTH + filter.length]);
         source.putInt(Integer.BYTES, filterOffset, LITTLE_ENDIAN);
@@ -108,7 +110,7 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
     {
         nowNs = now;
         subscribedNs = now;
-        final int ofTopic = 0 == nextIndex || isProgressRefused ? TOPIC : TOPIC_WITH_PROGRESS;
+        final int ofTopic = !isProgressWanted || isProgressRefused ? TOPIC : TOPIC_WITH_PROGRESS;
         source.putInt(0, isOfSession ? SESSION : 0 == sinceIndex ? ofTopic : TOPIC_SINCE, LITTLE_ENDIAN);
         receiver.subscribe(link, 0 == sinceIndex ? next : sinceIndex, source, now);
     }
@@ -202,7 +204,7 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
 
     private void passTo(final long index)
     {
-        nextIndex = 0 == nextIndex ? 0 : Math.max(nextIndex, index);
+        nextIndex = isOfSession ? 0 : Math.max(nextIndex, index);
     }
 
     private void deliver(final DirectBuffer buffer, final int offset, final int length)

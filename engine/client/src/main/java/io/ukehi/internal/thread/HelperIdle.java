@@ -174,6 +174,17 @@ public final class HelperIdle implements IdleStrategy
         if (null != helper)
         {
             helper.close(WAKE_INTERVAL_MS, LockSupport::unpark);
+            // An interrupt ends that wait, but the caller is about to unmap memory that the helper may be using.
+            boolean isInterrupted = false;
+            while (!helper.isClosed())
+            {
+                isInterrupted |= Thread.interrupted();
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(WAKE_INTERVAL_MS));
+            }
+            if (isInterrupted)
+            {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 

@@ -2,6 +2,7 @@ package io.ukehi.internal.archive;
 
 import io.ukehi.log.StorageException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -66,7 +67,8 @@ public record Archive(Path path, SortedMap<Integer, List<History>> groups, int g
         if (counts.size() > 1)
         {
             throw new StorageException(
-                path + " has clusters with different numbers of groups: choose one with --cluster");
+                path + " has clusters with different numbers of groups: name the directory of one history, or in a " +
+                "restore choose the histories with --cluster");
         }
 
         return new Archive(path, groups, counts.iterator().next());
@@ -100,6 +102,26 @@ public record Archive(Path path, SortedMap<Integer, List<History>> groups, int g
         }
 
         return timelines;
+    }
+
+    /**
+     * The newest term in a history and in those beside it. After a restore that went to the wrong moment, one of those
+     * is of the restored cluster, whose fencing tokens the next one must exceed too.
+     */
+    public static long newestTermBeside(final Path history) throws IOException
+    {
+        final Path parent = history.toRealPath().getParent();
+        final ArchiveDirectory directory = new FileArchive(parent);
+        long term = 0;
+        for (final String name : Files.isReadable(parent) ? directory.list("") : List.<String>of())
+        {
+            if (History.IDENTITY.matcher(name).matches() && Files.isDirectory(parent.resolve(name)))
+            {
+                term = Math.max(term, new History(directory, name).contents().newestTerm());
+            }
+        }
+
+        return term;
     }
 
     /** The groups of the cluster that have no history here. */

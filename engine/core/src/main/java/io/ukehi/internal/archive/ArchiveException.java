@@ -5,7 +5,7 @@ public final class ArchiveException extends IllegalStateException
 {
     private static final long serialVersionUID = 1L;
 
-    ArchiveException(final String message, final Throwable cause)
+    public ArchiveException(final String message, final Throwable cause)
     {
         super(message, cause);
     }

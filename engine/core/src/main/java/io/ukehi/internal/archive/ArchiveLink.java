@@ -8,7 +8,7 @@ public final class ArchiveLink
 {
     // The duty cycle writes these.
 
-    /** Of the cluster; 0 until it has one. It is written before the index. */
+    /** Of the cluster; 0 until it has one. It is written after the first index, and before the committed one. */
     public volatile long identity;
     /** The last entry that is both committed and in this member's files. */
     public volatile long committedIndex;

@@ -58,6 +58,8 @@ public final class Archiver implements AutoCloseable
     private final ErrorHandler errors;
     private final LogFiles log;
     private final Pruning pruning;
+    /** A snapshot that does not fit would otherwise fill the archive again each second. */
+    private final Pause snapshotPause = new Pause();
     private final long staggerNs;
     private final LogTail before = new LogTail();
 
@@ -72,7 +74,7 @@ public final class Archiver implements AutoCloseable
     private int draftLength;
     private SnapshotCopy copy;
     private long lookedNs;
-    /** When the end last moved, or the archive last failed. */
+    /** When the end last moved, the archive last failed, or the member found itself cut off. */
     private long changedNs;
     private long standingBySinceNs;
     private boolean isStandingBy;
@@ -121,6 +123,10 @@ public final class Archiver implements AutoCloseable
         }
         catch (final IOException | RuntimeException ex)
         {
+            if (null != copy)
+            {
+                snapshotPause.onFailure(nowNs);
+            }
             close();
             isResting = true;
             changedNs = nowNs;
@@ -205,14 +211,12 @@ public final class Archiver implements AutoCloseable
         final List<ArchiveFile> files = new ArrayList<>(snapshots);
         if (null != end)
         {
-            final String fromHour = end.hour();
-            files.addAll(history.logsOf(
-                History.hoursIn(names).stream().filter(hour -> hour.compareTo(fromHour) >= 0).toList()));
+            files.addAll(history.logsOf(History.hoursIn(names, end.hour())));
         }
         if (null == end || !ArchiveFile.ORIGIN.equals(end) && !files.contains(end))
         {
             pruning.planAgain();
-            moveTo(history.newest(names), nowNs);
+            moveTo(history.endFor(names, link.firstIndex), nowNs);
         }
         else
         {
@@ -269,12 +273,13 @@ public final class Archiver implements AutoCloseable
     private IOException otherLog()
     {
         return new IOException("the member's log does not lead to " + history.pathOf(end) + ", so the cluster has " +
-            "gone on from older copies of its data. Move all files out of " + history.path() + " to begin anew");
+            "lost committed entries, for example by going back to older copies of its data. Move all files out of " +
+            history.path() + " to begin anew");
     }
 
     private int copyEntries(final long toIndex, final boolean isLate, final long nowNs) throws IOException
     {
-        if (null == draft && (end.last() >= toIndex || !beginDraft()))
+        if (null == draft && (end.last() >= toIndex || !beginDraft(nowNs)))
         {
             return 0;
         }
@@ -305,10 +310,14 @@ public final class Archiver implements AutoCloseable
         return log.tail.index() < toIndex ? 1 : 0;
     }
 
-    private boolean beginDraft() throws IOException
+    private boolean beginDraft(final long nowNs) throws IOException
     {
         final boolean isThere = log.tail.index() == end.last() && log.tail.index() > 0;
-        isCutOff = isCutOff || end.last() + 1 < link.firstIndex || !isThere && !log.seek(end.last());
+        if (!isCutOff && (end.last() + 1 < link.firstIndex || !isThere && !log.seek(end.last())))
+        {
+            isCutOff = true;
+            changedNs = nowNs;
+        }
         if (isCutOff)
         {
             return false;
@@ -330,7 +339,8 @@ public final class Archiver implements AutoCloseable
         final SnapshotHold hold = link.hold;
         if (null == hold)
         {
-            link.wantedAfter = isBaseDue ? end.last() : isSnapshotDue() ? newestSnapshot.last() : -1;
+            link.wantedAfter = isBaseDue ? end.last() :
+                snapshotPause.isOver(nowNs) && isSnapshotDue() ? newestSnapshot.last() : -1;
 
             return 0;
         }
@@ -358,6 +368,7 @@ public final class Archiver implements AutoCloseable
             return 0;
         }
         copy.publish(history);
+        snapshotPause.onSuccess();
         dropSnapshot();
         onSnapshot(file);
         if (file.last() > end.last())

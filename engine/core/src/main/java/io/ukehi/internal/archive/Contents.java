@@ -1,28 +1,26 @@
 package io.ukehi.internal.archive;
 
+import io.ukehi.internal.snapshot.BackupReader;
 import io.ukehi.log.StorageException;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * What the names of a history's files say: which states can be reached, and which entries are missing.
  *
  * @param snapshots the oldest first.
- * @param logs      by their first entries.
+ * @param runs      by their first entries.
  */
-public record Contents(History history, List<ArchiveFile> snapshots, List<ArchiveFile> logs)
+public record Contents(History history, List<ArchiveFile> snapshots, List<Run> runs)
 {
     /** Each state in one of these can be reached, and no other. The oldest first. */
     public List<Span> spans()
     {
         final List<ArchiveFile> bases = new ArrayList<>(snapshots);
-        if (!logs.isEmpty() && 1 == logs.getFirst().first())
+        if (!runs.isEmpty() && 1 == runs.getFirst().first())
         {
             bases.addFirst(ArchiveFile.ORIGIN);
         }
@@ -37,12 +35,9 @@ public record Contents(History history, List<ArchiveFile> snapshots, List<Archiv
             }
             final Span span = spans.getLast();
             span.bases().add(base);
-            for (; next < logs.size() && logs.get(next).first() <= span.end().last() + 1; next++)
+            for (; next < runs.size() && runs.get(next).first() <= span.end().last() + 1; next++)
             {
-                if (logs.get(next).last() > span.end().last())
-                {
-                    span.logs().add(logs.get(next));
-                }
+                span.offer(runs.get(next));
             }
         }
 
@@ -52,7 +47,12 @@ public record Contents(History history, List<ArchiveFile> snapshots, List<Archiv
     public Timeline timeline()
     {
         return new Timeline(history.path(), history.identity(), spans().stream().map(Span::recording).toList(),
-            Stream.concat(snapshots.stream(), logs.stream()).mapToLong(ArchiveFile::last).max().orElse(0), gaps());
+            all().mapToLong(Run::last).max().orElse(0), gaps());
+    }
+
+    private Stream<Run> all()
+    {
+        return Stream.concat(snapshots.stream().map(Run::of), runs.stream()).sorted(Run.BY_FIRST);
     }
 
     /** Describes each run of missing entries. Those before the oldest span are left out, as retention removes them. */
@@ -61,24 +61,44 @@ public record Contents(History history, List<ArchiveFile> snapshots, List<Archiv
         final List<Span> spans = spans();
         if (spans.isEmpty())
         {
-            return logs.isEmpty() ? List.of() :
-                List.of("the snapshot or the entries before " + history.pathOf(logs.getFirst()) + " are missing");
+            return runs.stream().limit(1)
+                .map(run -> "the snapshot or the entries before " + history.pathOf(run.head()) + " are missing")
+                .toList();
         }
 
         final List<String> gaps = new ArrayList<>();
         ArchiveFile end = spans.getFirst().end();
-        for (final ArchiveFile file : Stream.concat(snapshots.stream(), logs.stream())
-            .sorted(ArchiveFile.BY_FIRST).toList())
+        for (final Run run : all().toList())
         {
-            if (file.first() > end.last() + 1)
+            if (run.first() > end.last() + 1)
             {
-                gaps.add("entries " + (end.last() + 1) + " to " + (file.first() - 1) + " are missing, between " +
-                    history.pathOf(end) + " and " + history.pathOf(file));
+                gaps.add("entries " + (end.last() + 1) + " to " + (run.first() - 1) + " are missing, between " +
+                    history.pathOf(end) + " and " + history.pathOf(run.head()));
             }
-            end = file.last() > end.last() ? file : end;
+            end = run.last() > end.last() ? run.end() : end;
         }
 
         return gaps;
+    }
+
+    /** The term at the end of the newest run or snapshot that can be read; 0 if there is none. */
+    long newestTerm()
+    {
+        for (final Run run : all().toList().reversed())
+        {
+            try
+            {
+                return run.end().isSnapshot() ?
+                    new Span(history, List.of(), List.of()).startAt(run.end()).read(BackupReader::manifest).term() :
+                    new LogFile().lastTermOf(history, run.end());
+            }
+            catch (final StorageException ignore)
+            {
+                // An earlier file will do, because a restore skips far more terms than a history has.
+            }
+        }
+
+        return 0;
     }
 
     /** Describes the entries before the oldest span, if there are any. */
@@ -86,53 +106,14 @@ public record Contents(History history, List<ArchiveFile> snapshots, List<Archiv
     {
         final long baseIndex = snapshots.isEmpty() ? 0 : snapshots.getFirst().last();
 
-        return logs.stream().findFirst().filter(log -> log.first() > 1 && log.last() <= baseIndex).map(log ->
-            "nothing comes before " + history.pathOf(log) + ", so the entries before " + baseIndex + " are of no " +
-            "use. Retention is removing them, or an older file is missing");
+        return runs.stream().findFirst().map(Run::head).filter(log -> log.first() > 1 && log.last() <= baseIndex)
+            .map(log -> "nothing comes before " + history.pathOf(log) + ", so the entries before " + baseIndex +
+            " are of no use. Retention is removing them, or an older file is missing");
     }
 
     /** Reads every file, and describes each one that is damaged or does not continue the others. */
     public List<String> damage() throws IOException
     {
-        final List<String> damage = new ArrayList<>();
-        final Map<Long, List<ArchiveFile>> ends =
-            Stream.concat(snapshots.stream(), logs.stream()).collect(Collectors.groupingBy(ArchiveFile::last));
-        final long[] indexes = ends.keySet().stream().mapToLong(Long::longValue).sorted().toArray();
-        final LogFile log = new LogFile();
-        for (final ArchiveFile file : Stream.concat(snapshots.stream(), logs.stream()).toList())
-        {
-            try
-            {
-                if (file.isSnapshot())
-                {
-                    new Span(history, List.of(file), List.of()).startAt(file).verify();
-                    continue;
-                }
-                log.load(history, file);
-                final int from = Arrays.binarySearch(indexes, file.first() - 1);
-                for (int i = from < 0 ? ~from : from; i < indexes.length && indexes[i] <= file.last(); i++)
-                {
-                    ends.get(indexes[i]).forEach(log::skipTo);
-                }
-            }
-            catch (final StorageException ex)
-            {
-                if (!isRetired(file))
-                {
-                    damage.add(ex.getMessage());
-                }
-            }
-        }
-
-        return damage;
-    }
-
-    /** Whether retention has removed a file since it was listed. */
-    private boolean isRetired(final ArchiveFile file) throws IOException
-    {
-        final List<ArchiveFile> left = History.snapshotsIn(history.list());
-
-        return !left.isEmpty() && left.getFirst().last() >= file.last() && !left.contains(file) &&
-            !history.logsOf(List.of(file.hour())).contains(file);
+        return new Verification(this).run();
     }
 }

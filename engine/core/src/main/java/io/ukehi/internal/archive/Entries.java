@@ -14,4 +14,14 @@ public interface Entries
      * @throws StorageException with the name of the file, if that is damaged or missing.
      */
     boolean next(LogCursor run);
+
+    /**
+     * Looks for entries that members have added meanwhile. All readers of the recording then get them.
+     *
+     * @return the index of the last entry; 0 if the recording does not grow.
+     */
+    default long extend()
+    {
+        return 0;
+    }
 }

@@ -33,6 +33,12 @@ public final class EntryFeed implements EntrySource
         lastIndex += run.count();
     }
 
+    /** See {@link Entries#extend()}. */
+    public long extend()
+    {
+        return entries.extend();
+    }
+
     /** The applier's cursor, which stands on the entry that is being applied. */
     public EntryCursor current()
     {

@@ -18,11 +18,15 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 
-/** An archive in a file system. Only the owner can read the files and directories that this creates. */
+/**
+ * An archive in a file system. Only the owner can read the files and directories that this creates, unless the operator
+ * has given the archive's directory the setgid bit. Its group can then read them too.
+ */
 public record FileArchive(Path root) implements ArchiveDirectory
 {
     /** One fsync at the end of a long file would hold back the log's files. */
     private static final long MAX_UNSYNCED_LENGTH = 32 * 1024 * 1024;
+    private static final int SETGID = 0b010_000_000_000;
 
     @Override
     public List<String> list(final String directory) throws IOException
@@ -52,15 +56,21 @@ public record FileArchive(Path root) implements ArchiveDirectory
         if (!Files.isDirectory(directory))
         {
             create(directory.getParent());
-            Files.createDirectories(directory, rights("rwx------"));
+            Files.createDirectories(directory, rights("rwx------", "rwxr-x---"));
             fsync(directory.getParent());
         }
     }
 
-    private FileAttribute<?>[] rights(final String text)
+    private FileAttribute<?>[] rights(final String ofOwner, final String withGroup) throws IOException
     {
-        return !root.getFileSystem().supportedFileAttributeViews().contains("posix") ? new FileAttribute<?>[0] :
-            new FileAttribute<?>[]{PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(text))};
+        if (!root.getFileSystem().supportedFileAttributeViews().contains("unix"))
+        {
+            return new FileAttribute<?>[0];
+        }
+        final boolean isShared = Files.exists(root) && 0 != ((int)Files.getAttribute(root, "unix:mode") & SETGID);
+
+        return new FileAttribute<?>[]{
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(isShared ? withGroup : ofOwner))};
     }
 
     private static void fsync(final Path directory) throws IOException
@@ -90,7 +100,8 @@ public record FileArchive(Path root) implements ArchiveDirectory
         Files.deleteIfExists(file);
 
         return new FileDraft(file, FileChannel.open(
-            file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), rights("rw-------")));
+            file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+            rights("rw-------", "rw-r-----")));
     }
 
     @Override

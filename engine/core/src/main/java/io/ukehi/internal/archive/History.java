@@ -2,13 +2,11 @@ package io.ukehi.internal.archive;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * The files of one group of one cluster in an archive. Their directory has the cluster's identity as its name, so a
@@ -19,6 +17,8 @@ import java.util.stream.Stream;
 public record History(ArchiveDirectory directory, String name)
 {
     static final Pattern IDENTITY = Pattern.compile("[0-9a-f]{16}");
+
+    private static final int RECENT_HOURS = 24;
 
     /** @param parent the directory of the group, with its slash; empty if there is only one group. */
     static History of(final ArchiveDirectory directory, final String parent, final long identity)
@@ -77,6 +77,11 @@ public record History(ArchiveDirectory directory, String name)
         return names.stream().filter(ArchiveFile::isHour).toList();
     }
 
+    static List<String> hoursIn(final List<String> names, final String fromHour)
+    {
+        return hoursIn(names).stream().filter(hour -> hour.compareTo(fromHour) >= 0).toList();
+    }
+
     /** The files of entries in some hours, by their first entries. */
     List<ArchiveFile> logsOf(final List<String> hours) throws IOException
     {
@@ -92,17 +97,44 @@ public record History(ArchiveDirectory directory, String name)
         return logs;
     }
 
-    /** The file that reaches furthest; the origin if there is none. */
-    ArchiveFile newest(final List<String> names) throws IOException
+    /** The runs in some hours, by their first entries. */
+    List<Run> runsOf(final List<String> hours) throws IOException
     {
-        List<ArchiveFile> logs = List.of();
-        for (final String hour : hoursIn(names).reversed())
+        final List<Run> runs = new ArrayList<>();
+        for (final String hour : hours)
         {
-            logs = logs.isEmpty() ? logsOf(List.of(hour)) : logs;
+            runs.addAll(Run.of(logsOf(List.of(hour))));
+        }
+        runs.sort(Run.BY_FIRST);
+
+        return runs;
+    }
+
+    /**
+     * The file after which a member goes on: the one before a recent gap that the member can fill, or else the one that
+     * reaches furthest. It is the origin if there is no file.
+     *
+     * @param firstIndex of the member's log.
+     */
+    ArchiveFile endFor(final List<String> names, final long firstIndex) throws IOException
+    {
+        final List<String> hours = hoursIn(names);
+        final List<Run> runs = runsOf(hours.subList(Math.max(0, hours.size() - RECENT_HOURS), hours.size()));
+        final long from = runs.isEmpty() ? 0 : runs.getFirst().first();
+        snapshotsIn(names).stream().filter(snapshot -> snapshot.last() >= from).map(Run::of).forEach(runs::add);
+        runs.sort(Run.BY_FIRST);
+
+        ArchiveFile end = ArchiveFile.ORIGIN;
+        for (final Run run : runs)
+        {
+            if (0 != end.last() && run.first() > end.last() + 1 && end.last() + 1 >= firstIndex)
+            {
+                break;
+            }
+            end = run.last() > end.last() ? run.end() : end;
         }
 
-        return Stream.concat(logs.stream(), snapshotsIn(names).stream())
-            .max(Comparator.comparingLong(ArchiveFile::last)).orElse(ArchiveFile.ORIGIN);
+        return end;
     }
 
     /** Lists all files, and reads none. A listing may miss a file that appears meanwhile, so a gap needs two. */
@@ -117,6 +149,6 @@ public record History(ArchiveDirectory directory, String name)
     {
         final List<String> names = list();
 
-        return new Contents(this, snapshotsIn(names), logsOf(hoursIn(names)));
+        return new Contents(this, snapshotsIn(names), runsOf(hoursIn(names)));
     }
 }

@@ -91,6 +91,14 @@ final class LogFile
         }
     }
 
+    long lastTermOf(final History ofHistory, final ArchiveFile newFile)
+    {
+        load(ofHistory, newFile);
+        skipTo(newFile);
+
+        return tail.term();
+    }
+
     Recording.Owner owner()
     {
         return new Recording.Owner(SegmentHeader.logId(bytes), (int)SegmentHeader.sequence(bytes));

@@ -1,5 +1,6 @@
 package io.ukehi.internal.archive;
 
+import java.time.Clock;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -33,15 +34,16 @@ public final class Moment
     private final LocalDate date;
     /** Null for an index. */
     private final LocalTime time;
-    private final ZoneId zone;
+    /** Has the zone of the time. */
+    private final Clock clock;
 
-    private Moment(final String text, final long index, final LocalDate date, final LocalTime time, final ZoneId zone)
+    private Moment(final String text, final long index, final LocalDate date, final LocalTime time, final Clock clock)
     {
         this.text = text;
         this.index = index;
         this.date = date;
         this.time = time;
-        this.zone = zone;
+        this.clock = clock;
     }
 
     public static Moment of(final long index)
@@ -52,10 +54,10 @@ public final class Moment
     /**
      * Reads a moment.
      *
-     * @param ownZone for a time that names none.
+     * @param clock the person's, whose zone applies to a time that names none.
      * @throws IllegalArgumentException with the forms that are accepted.
      */
-    public static Moment parse(final String given, final ZoneId ownZone)
+    public static Moment parse(final String given, final Clock clock)
     {
         final String text = given.replaceAll("[\\s\\h]+", " ").strip();
         if (LATEST.text.equalsIgnoreCase(text))
@@ -75,11 +77,12 @@ public final class Moment
         }
         try
         {
-            final ZoneId zone = null == parts.group("zone") ? ownZone : zoneOf(parts.group("zone"));
+            final ZoneId zone = null == parts.group("zone") ? clock.getZone() : zoneOf(parts.group("zone"));
             final LocalDate date = null == parts.group("year") ?
                 null : LocalDate.of(number(parts, "year"), number(parts, "month"), number(parts, "day"));
 
-            return new Moment(null == parts.group("zone") ? text + " in " + zone : text, 0, date, timeOf(parts), zone);
+            return new Moment(null == parts.group("zone") ? text + " in " + zone : text, 0, date, timeOf(parts),
+                clock.withZone(zone));
         }
         catch (final DateTimeException ex)
         {
@@ -132,9 +135,18 @@ public final class Moment
         return index;
     }
 
+    /** Whether this can mean several times from the beginning of a recording until now, even after its end. */
+    boolean isAmbiguous(final long firstNs, final long lastNs)
+    {
+        final long nowNs = ChronoUnit.NANOS.between(Instant.EPOCH, clock.instant());
+
+        return timesIn(firstNs, Math.max(lastNs, nowNs)).limit(2).count() > 1;
+    }
+
     /** The cluster times in a range that this time can mean. A time without a day means each day. */
     LongStream timesIn(final long firstNs, final long lastNs)
     {
+        final ZoneId zone = clock.getZone();
         final Instant first = Instant.EPOCH.plusNanos(firstNs);
         final Instant last = Instant.EPOCH.plusNanos(lastNs);
         final Stream<LocalDate> days = null != date ? Stream.of(date) :

@@ -1,95 +1,121 @@
 package io.ukehi.internal.archive;
 
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayDeque;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * Removes what retention no longer asks for. It chooses a snapshot as the new beginning, and removes only files that
- * end at or before it. Old snapshots go first, so that an interruption leaves no span with a gap.
+ * end at or before it. Old snapshots go first, so that an interruption leaves no span with a gap. Each step handles one
+ * file or one hour, so that entries are archived in between.
  */
 final class Pruning
 {
     private static final long INTERVAL_NS = TimeUnit.MINUTES.toNanos(10);
 
     private final ArchivePolicy policy;
+    private final LengthLimit limit;
+    private final Pause pause = new Pause();
     private final ArrayDeque<String> doomed = new ArrayDeque<>();
+    private final ArrayDeque<String> hours = new ArrayDeque<>();
+    /** Those in the history's directory, while its length is being measured; otherwise null. */
+    private List<String> names;
+    private ArchiveFile base;
     private boolean isDue = true;
-    private long plannedNs;
+    private long workedNs;
 
     Pruning(final ArchivePolicy policy)
     {
         this.policy = policy;
+        limit = new LengthLimit(policy.maxLength());
     }
 
     /** The history has another snapshot, or an old plan may no longer fit it. */
     void planAgain()
     {
         doomed.clear();
+        hours.clear();
+        names = null;
         isDue = true;
     }
 
-    /** Removes one file at most. Returns work done. */
+    /** Returns work done. It pauses after a failure, so a file that it cannot remove holds up no entries. */
     int doWork(final History history, final long clusterTimeNs, final long nowNs) throws IOException
     {
-        final boolean hasLimit = 0 != policy.retentionNs() || 0 != policy.maxLength();
-        if (hasLimit && doomed.isEmpty() && (isDue || nowNs - plannedNs >= INTERVAL_NS))
-        {
-            isDue = false;
-            plannedNs = nowNs;
-            plan(history, clusterTimeNs);
-        }
-        if (doomed.isEmpty())
+        if (0 == policy.retentionNs() && 0 == policy.maxLength() || !pause.isOver(nowNs))
         {
             return 0;
         }
-        history.directory().delete(doomed.element());
-        doomed.remove();
+        if (!isDue && null == names && doomed.isEmpty() && hours.isEmpty() && nowNs - workedNs < INTERVAL_NS)
+        {
+            pause.onSuccess();
+
+            return 0;
+        }
+
+        workedNs = nowNs;
+        try
+        {
+            step(history, clusterTimeNs);
+        }
+        catch (final IOException ex)
+        {
+            planAgain();
+            pause.onFailure(nowNs);
+            // Another member may have removed a file that this one was about to measure.
+            if (!(ex instanceof NoSuchFileException))
+            {
+                throw ex;
+            }
+        }
 
         return 1;
     }
 
-    private void plan(final History history, final long clusterTimeNs) throws IOException
+    private void step(final History history, final long clusterTimeNs) throws IOException
     {
-        final List<String> names = history.list();
-        final List<ArchiveFile> snapshots = History.snapshotsIn(names);
-        final long keptFromNs = 0 == policy.retentionNs() ? Long.MAX_VALUE : clusterTimeNs - policy.retentionNs();
-        final long keptFromIndex = 0 == policy.maxLength() ? Long.MAX_VALUE : firstThatFits(history.contents());
-        final ArchiveFile base = snapshots.stream()
-            .filter(snapshot -> snapshot.timeNs() <= keptFromNs && snapshot.last() <= keptFromIndex)
-            .reduce(ArchiveFile.ORIGIN, (older, newer) -> newer);
-        final List<String> hours =
-            History.hoursIn(names).stream().filter(hour -> hour.compareTo(base.hour()) <= 0).toList();
-
-        Stream.concat(
-            snapshots.stream().filter(snapshot -> snapshot.last() < base.last()),
-            history.logsOf(hours).stream().filter(log -> log.last() <= base.last()))
-            .map(history::nameOf).forEach(doomed::add);
-        hours.stream().filter(hour -> !hour.equals(base.hour())).map(history::nameOf).forEach(doomed::add);
+        if (!doomed.isEmpty())
+        {
+            history.directory().delete(history.nameOf(doomed.remove()));
+        }
+        else if (!hours.isEmpty())
+        {
+            doom(history, hours.remove());
+        }
+        else if (null == names)
+        {
+            isDue = false;
+            names = history.list();
+            limit.begin(names);
+        }
+        else if (limit.step(history))
+        {
+            plan(clusterTimeNs);
+            names = null;
+        }
     }
 
-    /** The index of the oldest snapshot from which the history fits, or else of the newest; 0 if all of it fits. */
-    private long firstThatFits(final Contents contents) throws IOException
+    private void plan(final long clusterTimeNs)
     {
-        final History history = contents.history();
-        final List<ArchiveFile> newestFirst = Stream.concat(contents.logs().stream(), contents.snapshots().stream())
-            .sorted(Comparator.comparingLong(ArchiveFile::last).thenComparing(ArchiveFile::isSnapshot).reversed())
-            .toList();
-        long length = 0;
-        long index = Long.MAX_VALUE;
-        for (final ArchiveFile file : newestFirst)
-        {
-            length += history.directory().length(history.nameOf(file));
-            if (length > policy.maxLength())
-            {
-                return index;
-            }
-            index = file.isSnapshot() ? file.last() : index;
-        }
+        final List<ArchiveFile> snapshots = History.snapshotsIn(names);
+        final long keptFromNs = 0 == policy.retentionNs() ? Long.MAX_VALUE : clusterTimeNs - policy.retentionNs();
+        base = snapshots.stream()
+            .filter(snapshot -> snapshot.timeNs() <= keptFromNs && snapshot.last() <= limit.index())
+            .reduce(ArchiveFile.ORIGIN, (older, newer) -> newer);
+        snapshots.stream().filter(snapshot -> snapshot.last() < base.last()).map(ArchiveFile::name)
+            .forEach(doomed::add);
+        History.hoursIn(names).stream().filter(hour -> hour.compareTo(base.hour()) <= 0).forEach(hours::add);
+    }
 
-        return 0;
+    private void doom(final History history, final String hour) throws IOException
+    {
+        history.logsOf(List.of(hour)).stream().filter(log -> log.last() <= base.last()).map(ArchiveFile::name)
+            .forEach(doomed::add);
+        if (!hour.equals(base.hour()))
+        {
+            doomed.add(hour);
+        }
     }
 }

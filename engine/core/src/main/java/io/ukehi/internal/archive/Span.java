@@ -2,21 +2,29 @@ package io.ukehi.internal.archive;
 
 import io.ukehi.internal.log.LogCursor;
 import io.ukehi.log.StorageException;
-import java.util.Iterator;
 import java.util.List;
 
 /**
  * A part of a history without a gap.
  *
  * @param bases the snapshots from which a reader can begin, the oldest first. The first may be the origin.
- * @param logs  each of which continues the one before.
+ * @param runs  each of which continues the one before.
  */
-public record Span(History history, List<ArchiveFile> bases, List<ArchiveFile> logs)
+public record Span(History history, List<ArchiveFile> bases, List<Run> runs)
 {
     /** The file with the last entry. */
     public ArchiveFile end()
     {
-        return logs.isEmpty() ? bases.getFirst() : logs.getLast();
+        return runs.isEmpty() ? bases.getFirst() : runs.getLast().end();
+    }
+
+    /** Adds a run if it continues the span. */
+    void offer(final Run run)
+    {
+        if (run.first() <= end().last() + 1 && run.last() > end().last())
+        {
+            runs.add(run);
+        }
     }
 
     /** Reads only the first file, and only if no snapshot says when the span begins. */
@@ -32,7 +40,7 @@ public record Span(History history, List<ArchiveFile> bases, List<ArchiveFile> l
         {
             final LogFile log = new LogFile();
             final LogCursor run = new LogCursor();
-            log.load(history, logs.getFirst());
+            log.load(history, runs.getFirst().head());
             log.rest(run);
             run.next();
 
@@ -41,7 +49,7 @@ public record Span(History history, List<ArchiveFile> bases, List<ArchiveFile> l
         catch (final StorageException ignore)
         {
             // Whoever needs this file hears of its damage then. A reader that begins later can do without it.
-            return new Recording(starts, null, logs.getFirst().timeNs(), end().last(), end().timeNs());
+            return new Recording(starts, null, runs.getFirst().head().timeNs(), end().last(), end().timeNs());
         }
     }
 
@@ -54,28 +62,6 @@ public record Span(History history, List<ArchiveFile> bases, List<ArchiveFile> l
     /** Reads the entries after one of the {@link #bases()}, up to the end of the span. */
     Entries entriesAfter(final ArchiveFile base)
     {
-        final Iterator<ArchiveFile> files = logs.stream().filter(file -> file.last() > base.last()).iterator();
-        final LogFile log = new LogFile();
-
-        return new Entries()
-        {
-            private ArchiveFile before = base;
-
-            @Override
-            public boolean next(final LogCursor run)
-            {
-                if (!files.hasNext())
-                {
-                    return false;
-                }
-                final ArchiveFile file = files.next();
-                log.load(history, file);
-                log.skipTo(before);
-                log.rest(run);
-                before = file;
-
-                return true;
-            }
-        };
+        return new SpanEntries(this, base);
     }
 }

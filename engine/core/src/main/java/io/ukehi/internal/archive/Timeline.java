@@ -55,7 +55,8 @@ public record Timeline(String name, long identity, List<Recording> recordings, l
 
         final String asked = from == to ? to.toString() : "the range from " + (null == from ? "the beginning" : from) +
             " to " + to;
-        final String problem = ranges.isEmpty() ? asked + " is not covered" :
+        final String problem = ranges.isEmpty() ?
+            asked + " is not covered: stay within one of these spans, and write latest for the last entry" :
             names.size() > 1 ? asked + " lies in the histories of several clusters: name the directory of one" :
             ranges.size() > 1 || timelines.stream().anyMatch(timeline -> timeline.isAmbiguous(from, to)) ?
             asked + " can mean more than one time: add the day and the zone, as in 2030-01-08 14:01+02:00" : null;
@@ -68,11 +69,11 @@ public record Timeline(String name, long identity, List<Recording> recordings, l
         return ranges.getFirst().get();
     }
 
-    /** A time may also mean one in a gap, and another day must not stand in for that. */
+    /** A time may also mean one in a gap or after the end, and another day must not stand in for that. */
     private boolean isAmbiguous(final Moment from, final Moment to)
     {
         return !recordings.isEmpty() && Stream.of(from, to).anyMatch(moment -> null != moment && moment.isTime() &&
-            moment.timesIn(recordings.getFirst().firstTimeNs(), recordings.getLast().lastTimeNs()).count() > 1);
+            moment.isAmbiguous(recordings.getFirst().firstTimeNs(), recordings.getLast().lastTimeNs()));
     }
 
     /** The times or the indexes that a moment can mean in a recording. */

@@ -95,6 +95,7 @@ final class LogGap
         {
             active.attach(storage.open(active.file().name(), config.writableMapping()), true).close();
         }
+        active.file().bypassMappingOnce();
         active.file().write(SegmentHeader.LENGTH, active.end - SegmentHeader.LENGTH);
         if (detached.isComplete(active))
         {

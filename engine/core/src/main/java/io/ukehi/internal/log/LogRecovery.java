@@ -374,6 +374,7 @@ final class LogRecovery
         final int durableTo = files.isSynced() && !isRepairUnsure ? marks.durablePosition() : 0;
         final int from = Math.min(newest.end, Math.max(durableTo, SegmentHeader.LENGTH));
         newest.file().write(0, SegmentHeader.LENGTH);
+        newest.file().bypassMappingOnce();
         newest.file().write(from, newest.end - from);
     }
 

@@ -130,6 +130,7 @@ final class SegmentWriter
         if (rest > 0)
         {
             segment.buffer().setMemory(end, rest, (byte)0);
+            segment.file().bypassMappingOnce();
             segment.file().write(end, rest);
         }
         if (end > offset)

@@ -69,8 +69,8 @@ final class ArchiveFeed
         // Cluster time never falls along a log.
         link.contradicted = replica.appliedIndex() <= end.last() && replica.appliedClusterTimeNs() > end.timeNs() ?
             end : null;
-        link.identity = replica.raft().clusterIdentity();
         link.firstIndex = log.firstIndex();
+        link.identity = replica.raft().clusterIdentity();
         link.timeNs = replica.appliedClusterTimeNs();
         link.snapshot = replica.snapshots.store.newest();
         link.lagNs = measureLag(index, nowNs);

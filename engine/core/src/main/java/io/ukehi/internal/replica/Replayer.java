@@ -95,6 +95,12 @@ public final class Replayer implements AutoCloseable
         }
     }
 
+    /** Takes in what an archive has got meanwhile, and returns its last index; 0 for any other recording. */
+    public long extend()
+    {
+        return feed.extend();
+    }
+
     /** A failure in the last entries may have no record yet. Nothing speaks against it then. */
     private void decideFailure(final Findings.Recorded next)
     {

@@ -93,9 +93,14 @@ abstract class ChannelFile implements StorageFile
     /** Writes zeros from one offset to another, {@code step} of them at a time. */
     final void writeZeros(final int from, final int to, final int step)
     {
+        writeZeros(channel, from, to, step, path);
+    }
+
+    static void writeZeros(final FileChannel channel, final int from, final int to, final int step, final Path path)
+    {
         for (int at = from; at < to; at += step)
         {
-            write(ZEROS.duplicate().limit(Math.min(step, to - at)), at);
+            write(channel, ZEROS.duplicate().limit(Math.min(step, to - at)), at, path);
         }
     }
 

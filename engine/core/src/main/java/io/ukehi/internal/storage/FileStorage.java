@@ -142,14 +142,20 @@ public final class FileStorage implements Storage
      */
     public static boolean isFitForMapping(final Path directory)
     {
+        return FIT_FOR_MAPPING.contains(typeOf(directory));
+    }
+
+    /** The name of the kind of a file's file system; empty if it is not known. */
+    static String typeOf(final Path file)
+    {
         try
         {
-            return FIT_FOR_MAPPING.contains(Files.getFileStore(directory).type());
+            return Files.getFileStore(file).type();
         }
         catch (final IOException ignore)
         {
             // In a chroot the JVM does not find where the file system is mounted.
-            return false;
+            return "";
         }
     }
 

@@ -16,7 +16,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * An access to such a page raises SIGBUS if the disk is full or fails, or if the file has become shorter. The JVM then
  * skips the access, and throws an {@link InternalError} at some later time. If the access is part of a checksum, the
  * JVM crashes instead. So no other class sees the mapping. Frames are built and read in the process's own memory, and
- * {@link #store} is the only place where such a fault can happen.
+ * only this class can meet such a fault. The comparison cannot tell whether a page has become dirty, so whoever writes
+ * the same bytes again must {@link #bypassOnce() bypass} the mapping.
  * <p>
  * One thread at a time.
  */
@@ -75,7 +76,7 @@ final class SharedMapping implements AutoCloseable
             pages.putBytes(offset, source, offset, length);
             // The comparison must read the pages, and a reader of the file must see frames before their mark.
             VarHandle.fullFence();
-            // No specification says when the error arrives, so an acknowledgement relies on the comparison alone.
+            // No specification says when the error arrives, so the copy is compared too.
             final boolean isCopied = isEqual(source, offset, offset + length);
             // HotSpot throws a pending error when a native method returns, and this one is cheap.
             Thread.holdsLock(this);

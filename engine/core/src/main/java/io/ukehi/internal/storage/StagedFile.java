@@ -19,7 +19,7 @@ import org.agrona.CloseHelper;
  * <p>
  * A recycled file is allocated already. If it is fsynced, nothing is written twice: old bytes stay until new ones
  * overwrite them. When a write reaches a page for the first time and does not fill it, the rest of the page is written
- * as zeros, so that the kernel need not read the page first.
+ * as zeros, so that a system call need not read the page first.
  * <p>
  * A store into a mapping can be interrupted at any byte. Recovery expects that of frames, but takes half a header or
  * half a trailer for damage. So these are always written with system calls, and so are the marks of an fsynced file. If

@@ -27,6 +27,8 @@ final class StagingMemory implements AutoCloseable
     private final FileChannel channel;
     private final ByteBuffer mapped;
     private final UnsafeBuffer buffer;
+    /** On tmpfs even a page of a private mapping takes room in the file, and a touch without room raises SIGBUS. */
+    private final boolean needsRoom;
     /**
      * The file grows only as far as it is touched, because the kernel reads ahead to its end and fills that with zeros.
      */
@@ -38,6 +40,7 @@ final class StagingMemory implements AutoCloseable
         this.channel = channel;
         this.mapped = mapped;
         this.buffer = new UnsafeBuffer(mapped);
+        this.needsRoom = "tmpfs".equals(FileStorage.typeOf(path.toAbsolutePath().getParent()));
     }
 
     /**
@@ -93,7 +96,7 @@ final class StagingMemory implements AutoCloseable
     {
         if (touchedTo < to)
         {
-            ChannelFile.write(channel, ByteBuffer.allocate(1), to - 1, path);
+            ChannelFile.writeZeros(channel, needsRoom ? touchedTo : to - 1, to, ChannelFile.MAX_ZEROS, path);
             touchedTo = to;
         }
         buffer.setMemory(from, to - from, (byte)0);

@@ -1,5 +1,11 @@
 package io.ukehi.internal.archive;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.LogCursor;
 import io.ukehi.internal.log.SegmentedLog;
@@ -10,12 +16,16 @@ import io.ukehi.log.Durability;
 import io.ukehi.log.StorageException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.Proxy;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -27,12 +37,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** An archiver between a real log and real files, in simulated time. */
 class ArchiveTest
@@ -57,14 +61,18 @@ class ArchiveTest
 
         Member(final int id, final int fileLength)
         {
+            this(id, new ArchivePolicy(0, 0, 0, fileLength), new FileArchive(root.resolve("archive")));
+        }
+
+        Member(final int id, final ArchivePolicy policy, final ArchiveDirectory directory)
+        {
             final Path data = root.resolve("node-" + id);
             final FileStorage storage = FileStorage.open(data);
             log = SegmentedLog.open(storage, new LogConfig().segmentLength(1024 * 1024)
                 .maxPayloadLength(MAX_PAYLOAD_LENGTH).durability(Durability.ASYNC).logId(id), () -> nowNs);
             archiver = new Archiver(
                 new Archiver.Member(0, 0, 1, id, id, new ReadOnlyStorage(data), name -> InputStream.nullInputStream()),
-                new FileArchive(root.resolve("archive")), new ArchivePolicy(0, 0, 0, fileLength), link,
-                error -> errors.add(error.getMessage()));
+                directory, policy, link, error -> errors.add(error.getMessage()));
             opened.addAll(List.of(archiver, log, storage));
             link.identity = 7;
         }
@@ -111,14 +119,21 @@ class ArchiveTest
         return Archive.find(root.resolve("archive"), List.of()).groups().get(0).getFirst().contents();
     }
 
+    private List<ArchiveFile> logs() throws IOException
+    {
+        final History history = contents().history();
+
+        return history.logsOf(History.hoursIn(history.list()));
+    }
+
     private Path pathOf(final int number) throws IOException
     {
-        return Path.of(contents().history().pathOf(contents().logs().get(number)));
+        return Path.of(contents().history().pathOf(logs().get(number)));
     }
 
     private List<String> ranges() throws IOException
     {
-        return contents().logs().stream().map(log -> log.first() + "-" + log.last()).toList();
+        return logs().stream().map(log -> log.first() + "-" + log.last()).toList();
     }
 
     private List<Integer> checksums() throws IOException
@@ -182,6 +197,17 @@ class ArchiveTest
                     PosixFilePermissions.toString(Files.getPosixFilePermissions(file)), file::toString);
             }
         }
+    }
+
+    @Test
+    void shouldLetAGroupReadIfTheDirectoryHasTheSetgidBit() throws IOException
+    {
+        Files.setAttribute(Files.createDirectory(root.resolve("archive")), "unix:mode", Integer.parseInt("2750", 8));
+        final Set<PosixFilePermission> allowed = Files.getPosixFilePermissions(Files.createFile(root.resolve("any")));
+        threeFiles();
+
+        assertEquals(allowed.contains(PosixFilePermission.GROUP_READ) ? "rw-r-----" : "rw-------",
+            PosixFilePermissions.toString(Files.getPosixFilePermissions(pathOf(0))));
     }
 
     @ParameterizedTest
@@ -281,6 +307,86 @@ class ArchiveTest
         }
         assertEquals(List.of("1-3", "1-12"), ranges());
         assertTrue(contents().damage().getFirst().contains("differ in entry 3"));
+    }
+
+    @Test
+    void shouldFillAGapAfterARestart() throws IOException
+    {
+        threeFiles();
+        Files.delete(pathOf(1));
+        final Member restarted = new Member(2, 1 << 20).append(9, 100).work(6);
+
+        assertEquals(List.of(), contents().gaps());
+        assertEquals(checksumsOf(restarted.log), checksums());
+    }
+
+    @Test
+    void shouldGiveOtherMembersTimeWhenItFindsItselfCutOff()
+    {
+        final Member member = threeFiles().append(5, 100);
+        nowNs += 60 * SECOND_NS;
+        member.link.firstIndex = 12;
+        assertEquals(-1, member.work(60).link.wantedAfter);
+
+        nowNs += 15 * SECOND_NS;
+        assertEquals(9, member.work(60).link.wantedAfter);
+    }
+
+    @Test
+    void shouldGoOnWhenRetentionCannotRemoveAFile() throws IOException
+    {
+        final ArchiveDirectory files = new FileArchive(root.resolve("archive"));
+        final ArchivePolicy policy = new ArchivePolicy(1, 0, 0, 1 << 20);
+        final Member member = new Member(1, policy, (ArchiveDirectory)Proxy.newProxyInstance(
+            getClass().getClassLoader(), new Class<?>[]{ArchiveDirectory.class}, (proxy, method, args) ->
+            {
+                if ("delete".equals(method.getName()))
+                {
+                    throw new AccessDeniedException((String)args[0]);
+                }
+                return method.invoke(files, args);
+            }));
+        member.append(3, 100).work(6).link.timeNs = 100;
+        Files.createFile(Path.of(contents().history().pathOf(new ArchiveFile(4, 3, 3, member.log.frameCrcAt(3)))));
+        IntStream.range(0, 60).forEach(second -> member.append(1, 100).work(6));
+
+        assertEquals(63, member.link.end.last());
+        assertTrue(!errors.isEmpty() && errors.size() < 10, errors::toString);
+    }
+
+    @Test
+    void shouldReadWhatMembersAddMeanwhile() throws IOException
+    {
+        final Member member = threeFiles();
+        final Entries entries = contents().spans().getFirst().entriesAfter(logs().getLast());
+        final LogCursor run = new LogCursor();
+        member.append(2, 100).work(6);
+        assertFalse(entries.next(run));
+
+        assertEquals(11, entries.extend());
+        assertTrue(entries.next(run) && run.next());
+        assertEquals(10, run.index());
+    }
+
+    @Test
+    void shouldNameTheFileBeforeOneThatVanishesWhileItReads() throws IOException
+    {
+        threeFiles();
+        final Entries entries = contents().spans().getFirst().entriesAfter(logs().getFirst());
+        Files.delete(pathOf(1));
+
+        assertTrue(assertThrows(StorageException.class, () -> entries.next(new LogCursor())).getMessage()
+            .startsWith("the file after " + pathOf(0) + " has vanished"));
+    }
+
+    @Test
+    void shouldSayWhyItReadsAFileAfterTheWantedEntry() throws IOException
+    {
+        threeFiles();
+        Files.write(pathOf(2), new byte[1]);
+        final Lookahead ahead = new Lookahead(contents().timeline().recordings().getFirst().startFor(0));
+
+        assertTrue(assertThrows(StorageException.class, () -> ahead.cover(2)).getMessage().contains("move it away"));
     }
 
     @Test

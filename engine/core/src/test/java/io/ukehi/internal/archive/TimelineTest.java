@@ -1,8 +1,13 @@
 package io.ukehi.internal.archive;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.ukehi.internal.log.LogCursor;
 import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.segment.EntryFrame;
+import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
@@ -15,14 +20,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 /** Which entry a person's text means, in a history with one entry for each minute. */
 class TimelineTest
 {
-    private static final ZoneId BERLIN = ZoneId.of("Europe/Berlin");
+    private static final Clock BERLIN = Clock.fixed(Instant.parse("2030-01-08T15:00:00Z"), ZoneId.of("Europe/Berlin"));
 
     /** Entry 1 is one minute after the given time. */
     private static Recording recording(final String begin, final long first, final long last)
@@ -94,6 +95,12 @@ class TimelineTest
         assertTrue(refusal(night, night, autumn).contains("more than one time"));
         assertEquals(90, find(night + "+01:00", night + "+01:00", autumn).toIndex());
         assertTrue(refusal("05:00", "05:00", autumn).contains("more than one time"));
+    }
+
+    @Test
+    void shouldNotTakeYesterdayForATimeAfterTheLastEntry()
+    {
+        assertTrue(refusal("14:01", "14:01", recording("2030-01-07T12:00:00Z", 1, 1_499)).contains("more than one"));
     }
 
     @Test

@@ -60,6 +60,10 @@ final class TestIsolation implements DisposableBean
         {
             context.listenHost(null);
         }
+        if (!ofTest.containsKey("ukehi.archive.dir"))
+        {
+            context.archiveDirectoryName(null);
+        }
         if (!ofTest.containsKey("ukehi.http.token"))
         {
             context.httpToken(null);

@@ -151,12 +151,15 @@ class TestIsolationTest
     {
         final Map<String, String> properties = Map.of(
             "ukehi.aeron.dir", directory.resolve("driver").toString(),
+            "ukehi.archive.dir", directory.resolve("archive").toString(),
             "ukehi.http.token", "@" + directory.resolve("missing"));
         properties.forEach(System::setProperty);
         try
         {
             assertTrue(isNameNew(Plain.class));
             assertTrue(isNameNew(WithId.class));
+            closeAll();
+            assertFalse(Files.exists(directory.resolve("archive")));
         }
         finally
         {

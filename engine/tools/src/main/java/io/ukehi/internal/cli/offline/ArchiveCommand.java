@@ -4,6 +4,7 @@ import io.ukehi.internal.archive.Archive;
 import io.ukehi.internal.archive.Contents;
 import io.ukehi.internal.archive.History;
 import io.ukehi.internal.archive.Recording;
+import io.ukehi.internal.archive.Run;
 import io.ukehi.internal.cli.common.Output;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -67,7 +68,7 @@ public final class ArchiveCommand implements Callable<Integer>
 
         final StringBuilder text = new StringBuilder(history.path())
             .append(!problems.isEmpty() ? ": damaged, " : isQuick ? ": no gap, " : ": sound, ")
-            .append(contents.logs().size()).append(" files of entries and ")
+            .append(contents.runs().stream().mapToLong(Run::fileCount).sum()).append(" files of entries and ")
             .append(contents.snapshots().size()).append(" snapshots");
         final List<Map<String, Object>> spans = new ArrayList<>();
         for (final Recording span : contents.timeline().recordings())

@@ -1,5 +1,6 @@
 package io.ukehi.internal.cli.offline;
 
+import io.ukehi.internal.archive.Archive;
 import io.ukehi.internal.archive.Entries;
 import io.ukehi.internal.archive.Lookahead;
 import io.ukehi.internal.archive.Recording;
@@ -17,6 +18,8 @@ import io.ukehi.internal.segment.LogTail;
 import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.internal.statemachine.CommandLayout;
 import io.ukehi.log.StorageException;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,8 +31,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * The state of one group at a moment of an archive: a snapshot, and the entries from there to the moment.
  *
  * @param snapshot     null if the entries begin with the first.
- * @param lastCommand  describes the last command among the entries; null if they have none.
+ * @param lastCommand  describes the last command; null if none is known.
  * @param failures     of these entries, which the log has recorded only after the moment.
+ * @param newestTerm   of any cluster that the archive knows for this group.
  * @param longestEntry bytes of the longest payload.
  */
 record ArchivedState(
@@ -39,10 +43,11 @@ record ArchivedState(
     LogTail last,
     String lastCommand,
     List<Failure> failures,
+    long newestTerm,
     int longestEntry)
 {
     /** Reads all files that the state needs, and so verifies them. */
-    static ArchivedState verify(final Timeline.Range range)
+    static ArchivedState verify(final Timeline.Range range) throws IOException
     {
         final Recording.Start start = range.recording().startFor(range.toIndex());
         final SnapshotManifest snapshot = null == start.backup() ? null : start.verify();
@@ -52,24 +57,48 @@ record ArchivedState(
             last.set(snapshot.index(), snapshot.term(), snapshot.token(), start.timeNs(), snapshot.frameCrc());
         }
 
-        final LogTail commanded = new LogTail();
-        final byte[][] command = {null};
         final int[] longest = {0};
         forEach(start, range.toIndex(), entry ->
         {
             last.set(entry.index(), entry.term(), entry.token(), entry.clusterTimeNs(), entry.frameCrc());
             longest[0] = Math.max(longest[0], entry.payloadLength());
-            final byte[] bytes = CommandLayout.commandOf(entry);
-            if (null != bytes)
+        });
+
+        return new ArchivedState(range, start, snapshot, last, lastCommand(range, start),
+            lateFailures(start, last.index()),
+            Math.max(last.term(), Archive.newestTermBeside(Path.of(range.timeline().name()))), longest[0]);
+    }
+
+    private static String lastCommand(final Timeline.Range range, final Recording.Start start)
+    {
+        final String found = lastCommand(start, range.toIndex());
+        try
+        {
+            return null != found ? found : lastCommand(range.recording().startFor(start.index() - 1), start.index());
+        }
+        catch (final StorageException ignore)
+        {
+            // The restore needs no file before its snapshot.
+            return null;
+        }
+    }
+
+    private static String lastCommand(final Recording.Start start, final long toIndex)
+    {
+        final long[] indexAndTime = new long[2];
+        final byte[][] command = {null};
+        forEach(start, toIndex, entry ->
+        {
+            if (CommandLayout.commandOf(entry) instanceof final byte[] bytes)
             {
                 command[0] = bytes;
-                commanded.set(last);
+                indexAndTime[0] = entry.index();
+                indexAndTime[1] = entry.clusterTimeNs();
             }
         });
 
-        return new ArchivedState(range, start, snapshot, last, null == command[0] ? null :
-            "entry " + commanded.index() + " of " + Instant.EPOCH.plusNanos(commanded.clusterTimeNs()) + ", " +
-            WalDumpCommand.preview(new UnsafeBuffer(command[0])), lateFailures(start, last.index()), longest[0]);
+        return null == command[0] ? null : "entry " + indexAndTime[0] + " of " +
+            Instant.EPOCH.plusNanos(indexAndTime[1]) + ", " + WalDumpCommand.preview(new UnsafeBuffer(command[0]));
     }
 
     private static void forEach(final Recording.Start start, final long toIndex, final Consumer<EntryCursor> visitor)

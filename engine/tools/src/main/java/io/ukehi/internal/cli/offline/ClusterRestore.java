@@ -23,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
@@ -105,16 +106,18 @@ public record ClusterRestore(List<Group> groups, Configuration configuration)
     static ClusterRestore prepare(
         final List<ArchivedState> states, final Configuration configuration, final boolean isIdentityGiven)
     {
+        // The entries of configurations get the members' addresses, so these must be written alike too.
+        final String members = HexFormat.of().formatHex(configuration.withIdentity(1).toBytes());
         final long content = UUID.nameUUIDFromBytes(states.stream()
             .map(state -> state.start().index() + "-" + state.last().index() + "-" + state.last().crc() + "-" +
-            state.failures().size()).collect(Collectors.joining(",")).getBytes(StandardCharsets.US_ASCII))
+            state.failures().size()).collect(Collectors.joining(",", members, "")).getBytes(StandardCharsets.US_ASCII))
             .getLeastSignificantBits() & CONTENT_MASK;
         final long identity = configuration.identity() & ~CONTENT_MASK | content;
         if (isIdentityGiven && identity != configuration.identity())
         {
-            throw new IllegalStateException("the restore that has printed this identity had other entries or " +
-                "another snapshot. Use the --to that it has printed, and the same archive. If the archive has " +
-                "changed since, restore all members again, from a copy");
+            throw new IllegalStateException("the restore that has printed this identity had other entries, " +
+                "another snapshot or other members. Use the --to that it has printed, the same archive, and the " +
+                "same text for --members. If the archive has changed since, restore all members again, from a copy");
         }
 
         return new ClusterRestore(
@@ -208,7 +211,7 @@ public record ClusterRestore(List<Group> groups, Configuration configuration)
             try
             {
                 member.hardState().store(
-                    (null == group.archived ? group.snapshot.term() : group.archived.last().term()) + SKIPPED_TERMS, 0);
+                    (null == group.archived ? group.snapshot.term() : group.archived.newestTerm()) + SKIPPED_TERMS, 0);
                 member.cluster().identity(identity);
                 if (null != group.snapshot)
                 {

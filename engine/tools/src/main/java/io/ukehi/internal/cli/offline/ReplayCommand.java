@@ -49,8 +49,8 @@ public final class ReplayCommand implements Callable<Integer>
     @Option(
         names = "--key",
         paramLabel = "TEXT",
-        description = "Prints only what changes a row with this key or this part of a key, and the commands that " +
-            "name it and change no row.")
+        description = "Prints only what changes a row whose key is this text or has it as a word, and the " +
+            "commands that name it and change no row.")
     private String key;
 
     @Option(
@@ -59,7 +59,9 @@ public final class ReplayCommand implements Callable<Integer>
         description = "Prints the rows of this table after the last entry, in place of the commands. The store is 1.")
     private Integer table;
 
-    @Option(names = "--quiet", description = "Prints no command, and only compares with the recorded checks.")
+    @Option(
+        names = "--quiet",
+        description = "Prints no command, and only compares with the recorded checks. Exit code 1 if there is none.")
     private boolean isQuiet;
 
     @Option(names = "--group", paramLabel = "ID", description = "The group, if the cluster has several.")
@@ -96,7 +98,7 @@ public final class ReplayCommand implements Callable<Integer>
             Optional.ofNullable(group).ifPresent(replay::group);
             run(replay, user.create());
 
-            return 0;
+            return isQuiet && 0 == replay.checkedIndex() ? 1 : 0;
         }
         catch (final OutputClosed ignore)
         {
@@ -122,8 +124,12 @@ public final class ReplayCommand implements Callable<Integer>
             ex.getCause().printStackTrace();
         }
 
-        return !isOfMachine ? ex : new IllegalStateException(ex.getMessage() +
-            (machine.isGiven() ? "" : ". If the cluster does not run the built-in store, add --jar"));
+        return !isOfMachine ? ex : new IllegalStateException(ex.getMessage() + adviceOnJar());
+    }
+
+    private String adviceOnJar()
+    {
+        return machine.isGiven() ? "" : ". If the cluster does not run the built-in store, add --jar";
     }
 
     private void run(final Replay replay, final StateMachine stateMachine)
@@ -143,7 +149,7 @@ public final class ReplayCommand implements Callable<Integer>
         out.flush();
 
         System.err.println("replayed up to entry " + index + ", state digest " + Output.hex(replay.stateDigest()) +
-            (0 == replay.checkedIndex() ? ". No check was compared" :
+            (0 == replay.checkedIndex() ? ". No check was compared" + adviceOnJar() :
             ". The state is the recorded one up to entry " + replay.checkedIndex()) +
             (0 == replay.otherRepliesIndex() ? "" :
             ", but replies differ, first before entry " + replay.otherRepliesIndex()));

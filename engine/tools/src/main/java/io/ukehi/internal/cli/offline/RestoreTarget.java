@@ -5,7 +5,7 @@ import io.ukehi.internal.archive.Moment;
 import io.ukehi.internal.archive.Timeline;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.ZoneId;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -73,7 +73,13 @@ final class RestoreTarget
                 "add the day");
         }
 
-        return ranges.stream().map(ArchivedState::verify).toList();
+        final List<ArchivedState> states = new ArrayList<>();
+        for (final Timeline.Range range : ranges)
+        {
+            states.add(ArchivedState.verify(range));
+        }
+
+        return states;
     }
 
     private static Timeline.Range find(final List<Timeline> timelines, final Moment moment, final int groupId)
@@ -96,7 +102,7 @@ final class RestoreTarget
         {
             final Matcher parts = OF_GROUP.matcher(text);
             final int id = parts.matches() ? Integer.parseInt(parts.group(1)) : ALL_GROUPS;
-            final Moment moment = Moment.parse(parts.matches() ? parts.group(2) : text, ZoneId.systemDefault());
+            final Moment moment = Moment.parse(parts.matches() ? parts.group(2) : text, Clock.systemDefaultZone());
             if (id >= groupCount || null != moments.put(id, moment))
             {
                 throw new IllegalStateException(

@@ -75,7 +75,7 @@ final class StepText
         return constant.name().toLowerCase(Locale.ROOT);
     }
 
-    /** Whether a value is this text, or has a component that is, at any depth. */
+    /** Whether a value or one of its components, at any depth, is this text or has it as a word. */
     static boolean mentions(final Object value, final String text)
     {
         return isOrHas(plain(value), text);
@@ -89,8 +89,30 @@ final class StepText
             case final Map<?, ?> map ->
                 map.entrySet().stream().anyMatch(one -> !TYPE.equals(one.getKey()) && isOrHas(one.getValue(), text));
             case final List<?> list -> list.stream().anyMatch(one -> isOrHas(one, text));
+            case final String string -> hasWord(string, text);
             default -> text.equals(plain.toString());
         };
+    }
+
+    /** So "4711" is found in "order/4711", but not in "order/47110". */
+    private static boolean hasWord(final String string, final String word)
+    {
+        for (int at = word.isEmpty() ? -1 : string.indexOf(word); at >= 0; at = string.indexOf(word, at + 1))
+        {
+            if (isBoundary(string, at) && isBoundary(string, at + word.length()))
+            {
+                return true;
+            }
+        }
+
+        return string.equals(word);
+    }
+
+    private static boolean isBoundary(final String string, final int at)
+    {
+        return 0 == at || string.length() == at ||
+            !Character.isLetterOrDigit(string.codePointBefore(at)) ||
+            !Character.isLetterOrDigit(string.codePointAt(at));
     }
 
     private static Object plain(final Object value)

@@ -47,6 +47,7 @@ final class UserMachine implements AutoCloseable
 
     private Path scratch;
     private URLClassLoader loader;
+    private UnsupportedClassVersionError tooNew;
 
     boolean isGiven()
     {
@@ -62,8 +63,7 @@ final class UserMachine implements AutoCloseable
 
         final List<URL> urls = new ArrayList<>();
         final List<String> names = null == jar ? List.of() : open(urls);
-        // The parent comes first, so the machine runs with this Ukehi even if the jar has another.
-        loader = new URLClassLoader(urls.toArray(URL[]::new), UserMachine.class.getClassLoader());
+        loader = new JarFirstLoader(urls);
         Thread.currentThread().setContextClassLoader(loader);
 
         return newInstance(choose(names));
@@ -125,6 +125,10 @@ final class UserMachine implements AutoCloseable
             .distinct().<Class<?>>map(this::loadIfMachine).filter(Objects::nonNull).toList();
         final List<Class<?>> named = machines.stream()
             .filter(type -> null == className || type.getSimpleName().equals(className.strip())).toList();
+        if (named.isEmpty() && null != tooNew)
+        {
+            throw new IllegalStateException("the jar needs a newer JDK: set JAVA_HOME. " + tooNew.getMessage());
+        }
         if (1 != named.size())
         {
             throw new IllegalStateException("name the class of your state machine with --machine, with its package" +
@@ -143,6 +147,11 @@ final class UserMachine implements AutoCloseable
 
             return StateMachine.class.isAssignableFrom(type) && !Modifier.isAbstract(type.getModifiers()) &&
                 !type.isAnonymousClass() && (loader == type.getClassLoader() || name.equals(className)) ? type : null;
+        }
+        catch (final UnsupportedClassVersionError ex)
+        {
+            tooNew = ex;
+            return null;
         }
         catch (final ClassNotFoundException | LinkageError ignore)
         {
