@@ -41,7 +41,16 @@ if [ ! -x "$home/bin/mvn" ]; then
         echo "mvnw: neither mvn, curl nor wget is installed" >&2
         exit 1
     fi
-    if ! echo "$sha512  $work/$name" | sha512sum -c --status; then
+    # macOS has only shasum, or a sha512sum with other options.
+    if command -v sha512sum > /dev/null; then
+        found=$(sha512sum < "$work/$name")
+    elif command -v shasum > /dev/null; then
+        found=$(shasum -a 512 < "$work/$name")
+    else
+        echo "mvnw: neither sha512sum nor shasum is installed, so Maven cannot be verified: install Maven yourself" >&2
+        exit 1
+    fi
+    if [ "${found%% *}" != "$sha512" ]; then
         echo "mvnw: the file from $url is not Maven $version: its SHA-512 differs" >&2
         exit 1
     fi

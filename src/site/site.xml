@@ -41,6 +41,7 @@
         </menu>
         <menu name="Operate">
             <item name="Sizing" href="sizing.html"/>
+            <item name="Platforms" href="platforms.html"/>
             <item name="Measure" href="measure.html"/>
             <item name="Deployment" href="deploy.html"/>
             <item name="Security" href="security.html"/>

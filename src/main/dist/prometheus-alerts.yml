@@ -44,6 +44,33 @@ groups:
         annotations:
           summary: "Only {{ $value }} members of cluster {{ $labels.identity }} in {{ $labels.job }} answer"
           runbook: monitoring.md#alerts
+      - alert: UkehiNoSpareVoter
+        # Only the leader counts voters. The maximum over all members keeps the alert's time through a change of leader.
+        expr: >-
+          max by (job, identity, group) (
+            ukehi_voters * on (job, instance, group) group_left () (ukehi_voters_up_to_date > bool 0)
+            and on (job, instance, group) ukehi_voters_spare == 0) > 2
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "Cluster {{ $labels.identity }} in {{ $labels.job }} stops if one more member fails"
+          runbook: monitoring.md#alerts
+      - alert: UkehiVoterNotUpToDate
+        expr: >-
+          max by (job, identity, group) (
+            ukehi_voters - on (job, instance, group) group_left () (ukehi_voters_up_to_date > 0)) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} voters of cluster {{ $labels.identity }} in {{ $labels.job }} do not count for a majority"
+          runbook: monitoring.md#alerts
+      - alert: UkehiMemberReplaced
+        expr: ukehi_replaced > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has lost its log, and must be removed and added again"
+          runbook: monitoring.md#alerts
       - alert: UkehiMemberBehind
         expr: ukehi_leader_commit_index - ukehi_applied_index > 10000
         for: 1m

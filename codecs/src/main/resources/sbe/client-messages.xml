@@ -350,6 +350,11 @@
         <field name="differenceCount" id="36" type="int64" sinceVersion="7" description="How often it has found different states since its start"/>
         <field name="lagEntries" id="37" type="int64" sinceVersion="7" description="Committed entries that its state lacks, if it lacks some that are a second old; otherwise 0"/>
         <field name="catchUpSeconds" id="38" type="int64" sinceVersion="7" description="About how long it needs for them, or for the snapshot that it receives or loads first; -1 if it cannot tell"/>
+        <field name="voterCount" id="39" type="int32" sinceVersion="7" description="Number of voters if the node is the leader; otherwise 0, as are the next three fields"/>
+        <field name="upToDateVoters" id="40" type="int32" sinceVersion="7" description="Voters that the leader hears, that are not in doubt, and that have its log"/>
+        <field name="spareVoters" id="41" type="int32" sinceVersion="7" description="How many of those can fail before commands wait"/>
+        <field name="cutOffId" id="42" type="int32" sinceVersion="7" description="A voter that the leader has not heard for long; 0 if there is none"/>
+        <field name="replaced" id="43" type="uint8" sinceVersion="7" description="1 if the cluster knows the member with another log, so that it must be removed and added again; otherwise 0"/>
     </sbe:message>
 
     <sbe:message name="Query" id="20" description="A query to the state machine, answered without a log entry; its bytes follow the block">

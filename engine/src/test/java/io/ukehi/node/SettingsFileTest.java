@@ -1,5 +1,11 @@
 package io.ukehi.node;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ukehi.internal.settings.Settings;
 import io.ukehi.internal.settings.SettingsFile;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.log.Durability;
@@ -11,17 +17,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Files of settings as people and their editors write them. */
 class SettingsFileTest
@@ -38,6 +40,24 @@ class SettingsFileTest
         file = directory.resolve("node.properties");
         clean = "# Größe\nukehi.member.id=1\nukehi.members=1=localhost:9001:9101\nukehi.data.dir=" + directory +
             "/daten-ü\n";
+    }
+
+    @Test
+    void shouldWarnOfASettingThatStandsTwiceAndOfVariablesWithoutEffect() throws IOException
+    {
+        Files.writeString(file, clean + "ukehi.member.id=1\n");
+        assertEquals(
+            List.of("ukehi.member.id stands twice (" + file + ", line 5), so line 2 has no effect. Remove one of " +
+            "the two"),
+            NodeContext.load(file).settingsWarnings().stream().filter(text -> text.contains("twice")).toList());
+
+        final Settings settings = new Settings(NodeContext.ALL, Map.of(
+            "UKEHI_KEY_RETENTION", "24h", "UKEHI_DATADIR", "a", "UKEHI_JAVA_OPTS", "", "UKEHI_PORT_9101_UDP", "",
+            "UKEHI_CLIENT_ENDPOINTS", "", "UKEHI_MEMBER_ID", "1"));
+        assertEquals(2, settings.ignoredVariables().size());
+        settings.setAll(Map.of("ukehi.data.dir", "a"));
+        assertEquals(List.of("Ukehi ignores the environment variable UKEHI_KEY_RETENTION: there is no such setting; " +
+            "the nearest is UKEHI_KEYS_RETENTION"), settings.ignoredVariables());
     }
 
     private void assertReadAsClean() throws IOException

@@ -138,6 +138,17 @@ class ReplayTest
                 {
                     throw new RefusedException("closed today");
                 }
+
+                @Override
+                protected void onRefused(
+                    final RefusedException refusal,
+                    final CommandHeader head,
+                    final DirectBuffer bytes,
+                    final int at,
+                    final int length,
+                    final Reply to)
+                {
+                }
             }, steps::add);
         }
 

@@ -1,17 +1,16 @@
 package io.ukehi.fencing;
 
 import io.ukehi.internal.os.LockedFile;
+import io.ukehi.internal.os.Platform;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.zip.CRC32C;
 
@@ -148,10 +147,7 @@ public final class FileFencingGuard implements AutoCloseable
 
     private static void fsyncDirectory(final Path path) throws IOException
     {
-        try (FileChannel directory = FileChannel.open(path.toAbsolutePath().getParent(), StandardOpenOption.READ))
-        {
-            directory.force(true);
-        }
+        Platform.fsyncDirectory(path.toAbsolutePath().getParent());
     }
 
     private static void closeAfter(final Exception failure, final GuardFile.OfChannel file)

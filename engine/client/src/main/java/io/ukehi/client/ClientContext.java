@@ -504,14 +504,18 @@ public final class ClientContext
     }
 
     /** Only a warning, because released programs may have properties of their own that begin like ours. */
-    private static void reportUnknownProperties()
+    private void reportUnknownProperties()
     {
+        final List<String> warnings = new ArrayList<>(settings.ignoredVariables());
         for (final String name : ALL.unknownProperties())
         {
-            if (REPORTED_PROPERTIES.add(name))
+            warnings.add(ALL.describeUnknownProperty(name));
+        }
+        for (final String warning : warnings)
+        {
+            if (REPORTED_PROPERTIES.add(warning))
             {
-                System.getLogger(ClientContext.class.getPackageName())
-                    .log(System.Logger.Level.WARNING, ALL.describeUnknownProperty(name));
+                System.getLogger(ClientContext.class.getPackageName()).log(System.Logger.Level.WARNING, warning);
             }
         }
     }

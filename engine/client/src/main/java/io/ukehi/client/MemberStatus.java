@@ -32,6 +32,7 @@ import io.ukehi.raft.MemberState;
  * @param versions      the state machine version in force, and the versions that its program runs.
  * @param checks        what it has found by comparing its state with the others.
  * @param lag           how far its state is behind.
+ * @param quorum        if it leads, how many voters the cluster can lose.
  */
 public record MemberStatus(
     int nodeId,
@@ -55,7 +56,8 @@ public record MemberStatus(
     long clusterTimeNs,
     MemberVersions versions,
     MemberChecks checks,
-    MemberLag lag)
+    MemberLag lag,
+    MemberQuorum quorum)
 {
     /** {@link #doubtfulTo()} of a member that may have lost any number of entries. */
     public static final long UNBOUNDED = Long.MAX_VALUE;
@@ -105,7 +107,7 @@ public record MemberStatus(
             electionCount, errorCount, doubtfulTo, snapshots, sessionCount, identity, -1, -1, 0);
     }
 
-    /** The status of a member that sends no {@link #versions()}, {@link #checks()} or {@link #lag()}. */
+    /** The status of a member that sends no {@link #versions()} or anything after them. */
     public MemberStatus(
         final int nodeId,
         final int leaderId,
@@ -129,7 +131,7 @@ public record MemberStatus(
     {
         this(nodeId, leaderId, role, term, firstIndex, lastIndex, durableIndex, commitIndex, appliedIndex, stateDigest,
             electionCount, errorCount, doubtfulTo, snapshots, sessionCount, identity, stateSize, stateLimit,
-            clusterTimeNs, MemberVersions.UNKNOWN, MemberChecks.NONE, MemberLag.NONE);
+            clusterTimeNs, MemberVersions.UNKNOWN, MemberChecks.NONE, MemberLag.NONE, MemberQuorum.NONE);
     }
 
     static MemberStatus of(final StatusReplyDecoder reply)
@@ -147,7 +149,15 @@ public record MemberStatus(
             reply.durableIndex(), reply.commitIndex(), reply.appliedIndex(), reply.stateDigest(), reply.electionCount(),
             reply.errorCount(), reply.doubtfulTo(), snapshots, reply.sessionCount(), reply.identity(),
             reply.stateSize(), reply.stateLimit(), reply.clusterTimeNs(), versions, checks,
-            reply.lagEntries() <= 0 ? MemberLag.NONE : new MemberLag(reply.lagEntries(), reply.catchUpSeconds()));
+            reply.lagEntries() <= 0 ? MemberLag.NONE : new MemberLag(reply.lagEntries(), reply.catchUpSeconds()),
+            quorumOf(reply));
+    }
+
+    private static MemberQuorum quorumOf(final StatusReplyDecoder reply)
+    {
+        final boolean isReplaced = 1 == reply.replaced();
+        return reply.voterCount() <= 0 ? new MemberQuorum(0, 0, 0, 0, isReplaced) : new MemberQuorum(
+            reply.voterCount(), reply.upToDateVoters(), reply.spareVoters(), reply.cutOffId(), isReplaced);
     }
 
     /** What the member is doing now: leading, following, recovering, and so on. */

@@ -497,7 +497,8 @@ public final class FakeNode implements AutoCloseable
             .snapshotSentPercent(14).snapshotReceivedPercent(15).snapshotLoadedPercent(-1)
             .role(leaderId == nodeId ? NodeRole.LEADER : NodeRole.FOLLOWER)
             .identity(identity).stateSize(-1).stateLimit(-1).clusterTimeNs(0)
-            .rulesVersion(-1).lowestRulesVersion(-1).highestRulesVersion(-1).rulesVersionHeld((short)0);
+            .rulesVersion(-1).lowestRulesVersion(-1).highestRulesVersion(-1).rulesVersionHeld((short)0)
+            .voterCount(0).replaced((short)0);
         final int length = ofItsVersion(status.limit(), StatusReplyEncoder.identityEncodingOffset());
         answerOn(message.responseStreamId(), message.responseChannel());
         send(length);

@@ -5,6 +5,7 @@ import io.ukehi.internal.aeron.NetworkException;
 import io.ukehi.internal.aeron.NodeDriver;
 import io.ukehi.internal.checks.Checks;
 import io.ukehi.internal.consensus.Raft;
+import io.ukehi.internal.consensus.VoterCount;
 import io.ukehi.internal.events.ErrorLog;
 import io.ukehi.internal.raft.RaftListener;
 import io.ukehi.internal.raft.RaftLog;
@@ -394,9 +395,20 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
             TimeUnit.NANOSECONDS.toSeconds(replica.sessions().senders().longestIdleNs(replica.appliedClusterTimeNs())));
         counters.stage(NodeCounters.Kind.LAG_ENTRIES, replica.catchUp().entries());
         counters.stage(NodeCounters.Kind.CATCH_UP_SECONDS, replica.catchUp().seconds());
+        counters.stage(NodeCounters.Kind.REPLACED, raft.isReplaced() ? 1 : 0);
+        stage(raft.voterCount());
         stage(replica.checks());
         events.showVersions();
+        events.showSnapshotPolicy();
         counters.showStaged();
+    }
+
+    private void stage(final VoterCount voters)
+    {
+        counters.stage(NodeCounters.Kind.VOTER_COUNT, voters.voters());
+        counters.stage(NodeCounters.Kind.UP_TO_DATE_VOTERS, voters.upToDate());
+        counters.stage(NodeCounters.Kind.SPARE_VOTERS, voters.spare());
+        counters.stage(NodeCounters.Kind.CUT_OFF_ID, voters.cutOffId());
     }
 
     private void stage(final Checks checks)

@@ -1,5 +1,8 @@
 package io.ukehi.node;
 
+import static java.util.concurrent.TimeUnit.MICROSECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
 import io.ukehi.internal.aeron.AeronVersions;
 import io.ukehi.internal.aeron.GroupStreams;
 import io.ukehi.internal.aeron.SharedMemory;
@@ -36,6 +39,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.agrona.ErrorHandler;
 import org.agrona.Strings;
 import org.agrona.concurrent.BackoffIdleStrategy;
@@ -43,9 +47,6 @@ import org.agrona.concurrent.BusySpinIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.SleepingMillisIdleStrategy;
 import org.agrona.concurrent.YieldingIdleStrategy;
-
-import static java.util.concurrent.TimeUnit.MICROSECONDS;
-import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 /**
  * The settings of a node, with fluent setters. {@link UkehiNode#launch} calls {@link #conclude()}, which checks the
@@ -1490,6 +1491,13 @@ public final class NodeContext
         final NodeContext context = new NodeContext();
         context.settings.setAll(values);
         return context;
+    }
+
+    /** Slips in the environment and in the file, with which a member starts all the same. */
+    List<String> settingsWarnings()
+    {
+        return Stream.concat(settings.ignoredVariables().stream(),
+            Stream.ofNullable(settingsFile).flatMap(file -> file.repetitions().stream())).toList();
     }
 
     /** The names of all settings of a node, for a program that looks them up in a configuration of its own. */

@@ -181,7 +181,22 @@ public final class NodeCounters implements AutoCloseable
          * About how many seconds the member needs for {@link #LAG_ENTRIES}, or for the snapshot that it receives or
          * loads first; -1 if it has only begun, or does not come closer.
          */
-        CATCH_UP_SECONDS;
+        CATCH_UP_SECONDS,
+
+        /** At the leader: the number of voters; otherwise 0. */
+        VOTER_COUNT,
+
+        /** At the leader: the voters that it hears, that are not in doubt and that have its log; otherwise 0. */
+        UP_TO_DATE_VOTERS,
+
+        /** At the leader: how many voters can fail before commands wait; otherwise 0. */
+        SPARE_VOTERS,
+
+        /** At the leader: a voter that it has not heard for ten seconds or more; otherwise 0. */
+        CUT_OFF_ID,
+
+        /** 1 if the cluster knows this member with another log, so that it must be removed and added again. */
+        REPLACED;
 
         /** The name in the label of the Aeron counter. */
         String label()
@@ -349,10 +364,27 @@ public final class NodeCounters implements AutoCloseable
                 addOfKeysAndSenders(kind, value, to);
             case RULES_VERSION, RULES_VERSION_HELD, LOWEST_RULES_VERSION, HIGHEST_RULES_VERSION ->
                 addOfVersions(kind, value, to);
+            case VOTER_COUNT, UP_TO_DATE_VOTERS, SPARE_VOTERS, CUT_OFF_ID, REPLACED -> addOfVoters(kind, value, to);
             case ERROR_COUNT, DROP_COUNT, REFUSED_CLIENT_COUNT, SILENT_CLIENT_COUNT, SLOW_CLIENT_COUNT,
                 HALF_OPEN_CLIENT_COUNT, SNAPSHOT_RECEIVED_PERCENT, SNAPSHOT_SENT_PERCENT, SNAPSHOT_LOADED_PERCENT ->
             {
                 // Added with labels, one for each reason.
+            }
+        }
+    }
+
+    private static void addOfVoters(final Kind kind, final long value, final Metrics to)
+    {
+        switch (kind)
+        {
+            case UP_TO_DATE_VOTERS -> to.gauge(
+                "ukehi_voters_up_to_date", "Voters that count for a majority now; 0 unless this member leads", value);
+            case SPARE_VOTERS -> to.gauge(
+                "ukehi_voters_spare", "Voters that can fail before commands wait; 0 unless this member leads", value);
+            case REPLACED -> to.gauge("ukehi_replaced", "1 if the member must be removed and added again", value);
+            default ->
+            {
+                // Each member has ukehi_voters, and an id is no measure.
             }
         }
     }

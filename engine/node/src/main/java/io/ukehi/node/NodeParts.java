@@ -10,10 +10,12 @@ import io.ukehi.internal.aeron.OwnHost;
 import io.ukehi.internal.aeron.SharedDriver;
 import io.ukehi.internal.events.ErrorLog;
 import io.ukehi.internal.http.HttpEndpoint;
+import io.ukehi.internal.os.Platform;
 import io.ukehi.internal.thread.NodeThread;
 import io.ukehi.internal.thread.PollFirst;
 import io.ukehi.internal.thread.Sleeper;
 import io.ukehi.internal.transport.DropCounters;
+import io.ukehi.log.Durability;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -239,6 +241,9 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
             context.budgetWarnings().forEach(
                 warning -> events.warn(new IllegalStateException("member " + context.memberId() + " " + warning)));
             reportUnknownProperties();
+            context.settingsWarnings().forEach(events::warn);
+            Platform.limits(Path.of(context.dataDirectoryName()), Durability.ASYNC != context.durability())
+                .forEach(events::warn);
         }
         if (context.useAgentInvoker())
         {

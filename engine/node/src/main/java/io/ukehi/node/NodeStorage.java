@@ -8,6 +8,7 @@ import io.ukehi.internal.log.DoubtFile;
 import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.SegmentedLog;
+import io.ukehi.internal.os.Platform;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.replica.AddressOverrides;
 import io.ukehi.internal.replica.MemberDirectory;
@@ -18,7 +19,6 @@ import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.internal.snapshot.SnapshotException;
 import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.internal.snapshot.SnapshotStore;
-import io.ukehi.internal.storage.BootId;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.internal.storage.Origin;
 import io.ukehi.internal.storage.Storage;
@@ -126,7 +126,7 @@ final class NodeStorage
             .snapshotIndex(intactIndex)
             .fsyncPauseNs(context.forcePauseNs())
             .secret(new SecureRandom().nextLong())
-            .bootId(BootId.read());
+            .bootId(Platform.bootId());
         directory = MemberDirectory.open(
             storage, context.clusterId(), context.groupId(), context.memberId(),
             ThreadLocalRandom.current().nextLong() | 1, logConfig, clock);

@@ -53,6 +53,7 @@ final class ReplicaEvents extends ClientReplies
     long refusedCount;
     /** Damaged entries that were repaired. */
     long repairCount;
+    private boolean isPolicyShown;
 
     /** @param owner has the replica by the time that the first event comes. */
     ReplicaEvents(final NodeParts parts, final int memberId, final NodeReplica owner)
@@ -111,6 +112,17 @@ final class ReplicaEvents extends ClientReplies
             counters.set(NodeCounters.Kind.RULES_VERSION_HELD, held);
             counters.set(NodeCounters.Kind.RULES_VERSION, rules.inForce());
             events.info(VersionText.ofMember(rules.inForce(), rules.isHeld(), rules.lowest(), rules.highest()));
+        }
+    }
+
+    /** Up to 0.3.0 a bridged service had the default snapshots, and its operator may rely on them. */
+    void showSnapshotPolicy()
+    {
+        if (!isPolicyShown && replica().takesSnapshotsOnlyOnRequest())
+        {
+            isPolicyShown = true;
+            events.warn("this bridged service gets no snapshot unless you ask for one, so its log grows without a " +
+                "limit. Set " + NodeContext.SNAPSHOT_ENTRIES_PROP_NAME + ", or run \"ukehi snapshot\" regularly");
         }
     }
 

@@ -52,6 +52,26 @@ class HttpSettingsTest
         assertEquals(List.of(), problems);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"${UKEHI_ADMIN_TOKEN}", "\"${ADMIN_TOKEN:-none}\"", "$UKEHI_ADMIN_TOKEN",
+        "%UKEHI_ADMIN_TOKEN%", "$(cat /etc/ukehi/token)", "{{ vault_ukehi_token }}", "<your admin token>",
+        "prod-${ADMIN_TOKEN}", "CHANGE_ME_PLEASE_1234", "$env:UKEHI_ADMIN_TOKEN"})
+    void shouldRefuseAPlaceholder(final String text, @TempDir final Path directory) throws IOException
+    {
+        final List<String> problems = new ArrayList<>();
+        assertNull(HttpToken.read(text, problems));
+        assertNull(HttpToken.read("@" + Files.writeString(directory.resolve("token"), text + "\n"), problems));
+        assertEquals(2, problems.stream().filter(problem -> problem.startsWith("is a placeholder")).count());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"$2y$10$N9qo8uLOickgx2ZMRZoMye", "$Xk29fLq0Zr8TbWm4", "exchange-member-7f3a9c",
+        "a%b<c>{d}$e(f)01234"})
+    void shouldTakeARandomTokenWithSigns(final String text)
+    {
+        assertEquals(text, HttpToken.read(text, new ArrayList<>()));
+    }
+
     @Test
     void shouldLeaveOutCommentsAndJoinTheLinesOfBase64(@TempDir final Path directory) throws IOException
     {

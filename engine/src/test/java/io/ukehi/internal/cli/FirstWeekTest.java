@@ -1,5 +1,13 @@
 package io.ukehi.internal.cli;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import io.ukehi.Await;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
@@ -21,6 +29,8 @@ import java.net.BindException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -38,13 +48,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** What an operator sees of a single member. */
 @Tag("cluster")
@@ -172,9 +175,22 @@ class FirstWeekTest
         }
     }
 
+    private static boolean isOwnAddress(final String host)
+    {
+        try (DatagramSocket socket = new DatagramSocket(new InetSocketAddress(host, 0)))
+        {
+            return socket.isBound();
+        }
+        catch (final SocketException ignore)
+        {
+            return false;
+        }
+    }
+
     @Test
     void shouldAnswerFromTheAddressAtWhichItWasAsked()
     {
+        assumeTrue(isOwnAddress("127.0.0.2"), "this system has only one loopback address");
         final int[] ports = FreePorts.pick(2);
         final NodeContext context = new NodeContext().memberId(1).members("1=127.0.0.2:" + ports[0] + ":" + ports[1])
             .listenHost("0.0.0.0").dataDirectory(directory).segmentLength(2 << 20).stateMachine(new KvStateMachine());
@@ -339,7 +355,8 @@ class FirstWeekTest
             .stateMachine(new KvStateMachine())))
         {
             final String file = directory.resolve("backup").toString();
-            assertTrue(Tool.run(1, "backup", file, "-e", endpoints, "--token", token, "--timeout", "2")
+            // The members' own list will do as endpoints.
+            assertTrue(Tool.run(1, "backup", file, "-e", node.context().members(), "--token", token, "--timeout", "2")
                 .contains("add --stale"));
             assertTrue(Tool.run(1, "backup", file, "-e", endpoints, "--token", token, "--stale")
                 .contains("nothing to back up"));

@@ -2,6 +2,7 @@ package io.ukehi.internal.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ukehi.Repository;
 import io.ukehi.example.Manual;
@@ -34,6 +35,7 @@ class PackageScriptsTest
     @CsvSource({"exit 1, has not started again", "exec sleep 600, is still starting"})
     void shouldFinishAnUpgradeWhenTheMemberDoesNotStart(final String restart, final String warning) throws Exception
     {
+        assumeTrue(0 == new ProcessBuilder("sh", "-c", "command -v timeout").start().waitFor(), "needs timeout");
         tool("adduser", "");
         tool("ukehi", "");
         tool("systemctl", "case $1 in *restart) " + restart + ";; esac");

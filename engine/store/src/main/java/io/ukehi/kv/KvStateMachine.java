@@ -1,7 +1,10 @@
 package io.ukehi.kv;
 
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
 import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.observe.StateObserver;
+import io.ukehi.internal.settings.Settings;
 import io.ukehi.internal.table.Arena;
 import io.ukehi.internal.table.MemoryRule;
 import io.ukehi.internal.table.SnapshotWalk;
@@ -20,8 +23,6 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
-
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * A replicated map from keys to values, which is ordered by the bytes of the keys and kept off the heap.
@@ -62,7 +63,7 @@ public final class KvStateMachine implements StateMachine
     private final int stores;
     private long capacity;
     private long maxUsedBytes;
-    private final Arena arena = new Arena();
+    private final Arena arena = newArena();
     private final Tree tree = new Tree(arena);
     private final KvCommandDecoder command = new KvCommandDecoder();
     private final KvLocks locks = new KvLocks(arena);
@@ -102,6 +103,13 @@ public final class KvStateMachine implements StateMachine
     public KvStateMachine(final long maxUsedBytes)
     {
         this(0, maxUsedBytes);
+    }
+
+    /** A program may create its store before anything else of Ukehi. */
+    private static Arena newArena()
+    {
+        Settings.checkJvm();
+        return new Arena();
     }
 
     private KvStateMachine(final int stores, final long maxUsedBytes)

@@ -1,5 +1,6 @@
 package io.ukehi.table;
 
+import io.ukehi.internal.settings.Settings;
 import io.ukehi.internal.table.MemoryRule;
 import io.ukehi.internal.table.SnapshotWalk;
 import io.ukehi.statemachine.Callback;
@@ -106,6 +107,7 @@ public abstract class TableMachine implements StateMachine
 
     private TableMachine(final long capacity, final boolean hasOwnCapacity)
     {
+        Settings.checkJvm();
         if (capacity < 0)
         {
             throw new IllegalArgumentException("capacity must not be negative: " + capacity);

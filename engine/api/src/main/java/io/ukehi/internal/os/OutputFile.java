@@ -272,10 +272,7 @@ public final class OutputFile
         // A directory into which others may only drop files cannot be opened.
         if (hasModes && Files.isReadable(target.getParent()))
         {
-            try (FileChannel directory = FileChannel.open(target.getParent(), StandardOpenOption.READ))
-            {
-                directory.force(true);
-            }
+            Platform.fsyncDirectory(target.getParent());
         }
     }
 

@@ -36,6 +36,10 @@ public final class SettingList implements Iterable<Setting<?>>
         "ukehi.config", "ukehi.stages", "ukehi.coverage.marks", "ukehi.key.renewal.ms", BENCH_DEFAULTS_PROP_NAME,
         BENCHMARK_DIR_PROP_NAME);
 
+    /** Variables of the launcher, those that commands give to their children, and those of a Kubernetes service. */
+    private static final String OTHER_VARIABLES = "UKEHI_(JAVA_OPTS|CLASSPATH|NO_BUILD|CONFIG|TOKEN|SNAPSHOT|LOCK_.*|" +
+        "CLUSTER_INCARNATION|(.*_)?(SERVICE_HOST|SERVICE_PORT.*|PORT|PORT_\\d+_.*))";
+
     /** A name that differs from a setting's in more letters than this may be a program's own. */
     private static final int MAX_SLIPS = 2;
 
@@ -71,6 +75,27 @@ public final class SettingList implements Iterable<Setting<?>>
             }
         }
         return unknown;
+    }
+
+    /** Whether a variable of the environment begins like the settings of this list, and is none of them. */
+    boolean isUnknownVariable(final String variable)
+    {
+        if (!variable.startsWith("UKEHI_"))
+        {
+            return false;
+        }
+        final String name = variable.toLowerCase(Locale.ROOT).replace('_', '.');
+        return covers(name) && !names().contains(name) && !variable.matches(OTHER_VARIABLES);
+    }
+
+    Setting<?> nearestTo(final String name)
+    {
+        return settings.get(names().indexOf(nearest(name)));
+    }
+
+    static boolean hasSameLetters(final String name, final String other)
+    {
+        return Arrays.equals(letters(name), letters(other));
     }
 
     /** A warning about a result of {@link #unknownProperties()}. */
@@ -238,8 +263,14 @@ public final class SettingList implements Iterable<Setting<?>>
      */
     public static long parseNumber(final String text)
     {
-        return text.matches("[+-]?\\d+") ? Long.parseLong(text) :
-            SystemUtil.parseSize("", compact(text).replaceFirst("(?<=[kmg])i?b$", ""));
+        if (text.matches("[+-]?\\d+"))
+        {
+            return Long.parseLong(text);
+        }
+        final String size = compact(text).replaceFirst("(?<=[kmg])i?b$", "");
+        final int unit = size.length() - 1;
+        return !size.matches("\\d*\\.\\d{1,2}[kmg]") ? SystemUtil.parseSize("", size) :
+            TimeText.times(size.substring(0, unit), SystemUtil.parseSize("", "1" + size.substring(unit)));
     }
 
     /** Accepts spellings such as "64 MB" and "5 S". */

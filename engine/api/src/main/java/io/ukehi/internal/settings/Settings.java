@@ -27,6 +27,7 @@ public final class Settings
     private final Map<Setting<?>, Object> values = new IdentityHashMap<>();
     private final Map<Setting<?>, String> unreadable = new IdentityHashMap<>();
     private final Set<String> unknownNames = new TreeSet<>();
+    private final Set<String> unknownVariables = new TreeSet<>();
 
     /**
      * Reads system properties first.
@@ -46,6 +47,30 @@ public final class Settings
                 read(setting, text.trim());
             }
         }
+        for (final String variable : environment.keySet())
+        {
+            if (null == IGNORES_MACHINE.get() && declared.isUnknownVariable(variable))
+            {
+                unknownVariables.add(variable);
+            }
+        }
+    }
+
+    /** A warning for each variable of the environment that begins like these settings, and has no effect. */
+    public List<String> ignoredVariables()
+    {
+        final List<String> warnings = new ArrayList<>();
+        for (final String variable : unknownVariables)
+        {
+            final Setting<?> nearest = declared.nearestTo(variable);
+            // Spring Boot reads UKEHI_DATADIR as ukehi.data-dir, and passes it on.
+            if (!isSet(nearest) || !SettingList.hasSameLetters(variable, nearest.property()))
+            {
+                warnings.add("Ukehi ignores the environment variable " + variable + SettingList.UNKNOWN +
+                    "; the nearest is " + environmentName(nearest.property()));
+            }
+        }
+        return warnings;
     }
 
     /** Makes a context that ignores the system properties and the environment, which may be those of a real member. */
@@ -157,6 +182,8 @@ public final class Settings
         unreadable.putAll(other.unreadable);
         unknownNames.clear();
         unknownNames.addAll(other.unknownNames);
+        unknownVariables.clear();
+        unknownVariables.addAll(other.unknownVariables);
     }
 
     /** Adds an error if an object is missing that only a program can give. */

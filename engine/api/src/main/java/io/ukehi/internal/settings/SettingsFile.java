@@ -4,6 +4,7 @@ import io.ukehi.internal.os.TextFile;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,6 +32,7 @@ public final class SettingsFile
     private final Properties properties = new Properties();
     private final Map<String, Integer> lineNumbers = new HashMap<>();
     private final List<String> problems = new ArrayList<>();
+    private final List<String> repetitions = new ArrayList<>();
 
     private SettingsFile(final Path file)
     {
@@ -47,12 +49,26 @@ public final class SettingsFile
     /** Whether the value of a setting names a file or a directory that is there. */
     static boolean exists(final String name)
     {
-        return Files.exists(Path.of(name));
+        try
+        {
+            return Files.exists(Path.of(name));
+        }
+        catch (final InvalidPathException ignore)
+        {
+            // On Windows a text with quotes is no path.
+            return false;
+        }
     }
 
     public Properties properties()
     {
         return properties;
+    }
+
+    /** A warning for each line that a later one overrides. */
+    public List<String> repetitions()
+    {
+        return repetitions;
     }
 
     /**
@@ -122,7 +138,12 @@ public final class SettingsFile
             setting.forEach((name, value) ->
             {
                 properties.put(name, value);
-                lineNumbers.put(name.toString(), number);
+                final Integer earlier = lineNumbers.put(name.toString(), number);
+                if (null != earlier && name.toString().startsWith(SettingList.PREFIX))
+                {
+                    repetitions.add(name + " stands twice (" + place(number) + "), so line " + earlier +
+                        " has no effect. Remove one of the two");
+                }
             });
         }
     }

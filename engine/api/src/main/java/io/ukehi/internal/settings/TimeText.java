@@ -1,13 +1,20 @@
 package io.ukehi.internal.settings;
 
+import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.agrona.SystemUtil;
 
-/** Parses times as people write them, such as "64 MS". */
+/** Parses times as people write them, such as "64 MS" or "1.5s". */
 public final class TimeText
 {
+    /** In "1.500s" the point may separate thousands, and so may any comma. */
+    private static final Pattern FRACTION = Pattern.compile("(\\d*\\.(?:\\d{1,2}|\\d{4,9})|0?\\.\\d{3})([a-z]+)");
+
     private TimeText()
     {
     }
@@ -33,6 +40,11 @@ public final class TimeText
             throw new IllegalArgumentException(
                 name + " " + text + " has no unit: write " + time + "ms or " + time + "s");
         }
+        final Matcher fraction = FRACTION.matcher(time);
+        if (fraction.matches())
+        {
+            return times(fraction.group(1), parse(name, "1" + fraction.group(2)));
+        }
         try
         {
             // Java prints a Duration in the first form, and Spring Boot's settings have the second.
@@ -50,5 +62,16 @@ public final class TimeText
             throw new IllegalArgumentException(name + " " + text + " is no time, or is too long", ex);
         }
         return SystemUtil.parseDuration(name, time);
+    }
+
+    /** A decimal number of units, rounded down. Throws an {@link IllegalArgumentException} if it is too large. */
+    static long times(final String decimal, final long unit)
+    {
+        final BigInteger product = new BigDecimal(decimal).multiply(BigDecimal.valueOf(unit)).toBigInteger();
+        if (product.bitLength() >= Long.SIZE)
+        {
+            throw new IllegalArgumentException(decimal + " is too large");
+        }
+        return product.longValue();
     }
 }

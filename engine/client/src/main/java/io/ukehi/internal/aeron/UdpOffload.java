@@ -1,6 +1,7 @@
 package io.ukehi.internal.aeron;
 
 import io.aeron.driver.Configuration;
+import io.ukehi.internal.os.Platform;
 import java.io.FileDescriptor;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
@@ -98,7 +99,7 @@ final class UdpOffload
         try
         {
             final Method method = Class.forName(type).getDeclaredMethod(name, parameters);
-            return "Linux".equals(System.getProperty("os.name")) && method.trySetAccessible() ?
+            return Platform.IS_LINUX && method.trySetAccessible() ?
                 MethodHandles.lookup().unreflect(method) : null;
         }
         catch (final ReflectiveOperationException ignore)

@@ -43,6 +43,12 @@ public record ClientEndpoint(int memberId, String channel, int streamId)
         return null != list && parse(list, 0, new ArrayList<>()).stream().anyMatch(ClientEndpoint::isIpc);
     }
 
+    /** One entry of a list, as {@code ID=HOST:PORT} if it is a longer form of that. Any other text stays as it is. */
+    public static String inShortForm(final String entry)
+    {
+        return parse(entry, 0, new ArrayList<>()).stream().findFirst().map(ClientEndpoint::toString).orElse(entry);
+    }
+
     /** The channel for a publication. A length of term buffers in the endpoint has priority. */
     ChannelUri channelWith(final int termLength)
     {

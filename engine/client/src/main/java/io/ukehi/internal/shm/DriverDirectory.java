@@ -55,7 +55,7 @@ public final class DriverDirectory implements AutoCloseable
     /** Whether {@link #nameOf} built the name. Such a directory is removed when its process is dead. */
     public static boolean isOurs(final String name)
     {
-        return name.contains(MARK);
+        return new File(name).getName().contains(MARK);
     }
 
     /**
@@ -74,7 +74,8 @@ public final class DriverDirectory implements AutoCloseable
     /**
      * A directory that has the same name at each start. If a living process uses it, as in a container that shares this
      * one's memory, the name gets a number. If the shared memory has too little room, as in a container with 64 MiB of
-     * it, the directory is among the temporary files if these have more room. That is slower, but it works.
+     * it, the directory is among the temporary files, if these can be written and have more room. That is slower,
+     * but it works.
      *
      * @param name         of {@link #nameOf}.
      * @param neededLength bytes that the driver may come to need.
@@ -92,7 +93,8 @@ public final class DriverDirectory implements AutoCloseable
         final String temporary = Path.of(
             System.getProperty("java.io.tmpdir"), Path.of(name).getFileName().toString()).toString();
         removeDead(temporary);
-        return usableLength(name) < neededLength && usableLength(temporary) >= neededLength ? temporary : name;
+        return usableLength(name) < neededLength && usableLength(temporary) >= neededLength &&
+            Files.isWritable(Path.of(temporary).toAbsolutePath().getParent()) ? temporary : name;
     }
 
     /** Free bytes in the file system of a directory; {@link Long#MAX_VALUE} if unknown. */

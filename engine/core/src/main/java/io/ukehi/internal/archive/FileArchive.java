@@ -1,5 +1,6 @@
 package io.ukehi.internal.archive;
 
+import io.ukehi.internal.os.Platform;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -57,7 +58,7 @@ public record FileArchive(Path root) implements ArchiveDirectory
         {
             create(directory.getParent());
             Files.createDirectories(directory, rights("rwx------", "rwxr-x---"));
-            fsync(directory.getParent());
+            Platform.fsyncDirectory(directory.getParent());
         }
     }
 
@@ -71,14 +72,6 @@ public record FileArchive(Path root) implements ArchiveDirectory
 
         return new FileAttribute<?>[]{
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(isShared ? withGroup : ofOwner))};
-    }
-
-    private static void fsync(final Path directory) throws IOException
-    {
-        try (FileChannel channel = FileChannel.open(directory))
-        {
-            channel.force(true);
-        }
     }
 
     @Override
@@ -164,7 +157,7 @@ public record FileArchive(Path root) implements ArchiveDirectory
                 create(target.getParent());
                 Files.move(file, target, StandardCopyOption.ATOMIC_MOVE);
             }
-            fsync(target.getParent());
+            Platform.fsyncDirectory(target.getParent());
         }
 
         @Override

@@ -29,7 +29,7 @@ public record History(ArchiveDirectory directory, String name)
     /** Of the cluster; 0 if the directory has got another name. */
     long identity()
     {
-        final Matcher last = IDENTITY.matcher(path().substring(path().lastIndexOf('/') + 1));
+        final Matcher last = IDENTITY.matcher(path().replaceFirst(".*[/\\\\]", ""));
 
         return last.matches() ? HexFormat.fromHexDigitsToLong(last.group()) : 0;
     }

@@ -20,6 +20,7 @@ final class Leadership implements LeaderRole
     final ConfigurationChange changes;
     final Reconfiguration plan;
     final ReadRounds reads;
+    final VoterCount voterCount;
     private final Preference preference;
     private final Demotion demotion;
     private boolean hasCommitted;
@@ -39,6 +40,7 @@ final class Leadership implements LeaderRole
         this.changes = new ConfigurationChange(state, replicators, appender);
         this.plan = new Reconfiguration(state, replicators, changes);
         this.reads = new ReadRounds(state, replicators, onRead);
+        this.voterCount = new VoterCount(state, replicators);
         this.preference = new Preference(state, replicators, handover);
         this.demotion = new Demotion(state, replicators, plan);
     }

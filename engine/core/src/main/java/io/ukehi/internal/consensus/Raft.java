@@ -693,6 +693,12 @@ public final class Raft implements PeerHandler
         return null != replicator && replicator.silentNs() <= state.longestTimeoutNs();
     }
 
+    /** How many voters the cluster can lose now. The object is reused. */
+    public VoterCount voterCount()
+    {
+        return leadership.voterCount.update();
+    }
+
     /** The newest configuration in the log, committed or not. */
     public Configuration configuration()
     {

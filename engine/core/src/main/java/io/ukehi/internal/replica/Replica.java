@@ -171,6 +171,12 @@ public final class Replica
         return this;
     }
 
+    /** Whether the state machine has switched off the snapshots that nobody has asked for. */
+    public boolean takesSnapshotsOnlyOnRequest()
+    {
+        return null != snapshots && snapshots.isOnlyOnRequest();
+    }
+
     /** Makes the state machine take this start for that of one member in a running cluster. */
     public Replica rejoining()
     {

@@ -249,6 +249,11 @@ final class ReplicaSnapshots
             begin(raft, nowNs) : 0;
     }
 
+    boolean isOnlyOnRequest()
+    {
+        return isPolicyDefault && !applier.decider().hasDefaultSnapshots();
+    }
+
     private void observe(final Raft raft, final long nowNs)
     {
         hasPeers = raft.configuration().members().length > 1;
@@ -257,7 +262,7 @@ final class ReplicaSnapshots
         schedule.isShortOfSpace = retention.needsSnapshot();
         schedule.isBehind = !catchUp.isUpToDate();
         schedule.freeLength = retention.freeLength;
-        schedule.isCountingEntries = !isPolicyDefault || applier.decider().hasDefaultSnapshots();
+        schedule.isCountingEntries = !isOnlyOnRequest();
         schedule.isAtOwnTime = policy.isByBytes() && checks.coverState();
         rates.isShortOfSpace = retention.isShortOfSpace();
         rates.onCycle(raft, applier.appliedBytes(), nowNs);

@@ -2,10 +2,9 @@ package io.ukehi.internal.storage;
 
 import io.ukehi.internal.os.FileErrors;
 import io.ukehi.internal.os.LockedFile;
+import io.ukehi.internal.os.Platform;
 import io.ukehi.log.StorageException;
 import io.ukehi.log.StorageFullException;
-import org.agrona.CloseHelper;
-
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -20,6 +19,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.agrona.CloseHelper;
 
 /**
  * A {@link Storage} on a directory of a local file system. Holds a lock on the directory for as long as it is open, so
@@ -37,6 +37,7 @@ public final class FileStorage implements Storage
 
     private final Path directory;
     private final File directoryFile;
+    /** Null where a directory cannot be opened. */
     private final FileChannel directoryChannel;
     private final LockedFile lock;
     private final StagingPool staging;
@@ -66,7 +67,7 @@ public final class FileStorage implements Storage
             {
                 throw new StorageException("data directory " + directory + " is in use by another node");
             }
-            return new FileStorage(directory, FileChannels.open(directory, StandardOpenOption.READ), lock);
+            return new FileStorage(directory, openDirectory(directory), lock);
         }
         catch (final IOException ex)
         {
@@ -105,10 +106,23 @@ public final class FileStorage implements Storage
         {
             createDurably(parent);
             Files.createDirectories(path);
-            try (FileChannel channel = FileChannels.open(parent, StandardOpenOption.READ))
+            try (FileChannel channel = openDirectory(parent))
             {
-                channel.force(true);
+                fsync(channel);
             }
+        }
+    }
+
+    private static FileChannel openDirectory(final Path path) throws IOException
+    {
+        return Platform.CAN_FSYNC_DIRECTORIES ? FileChannels.open(path, StandardOpenOption.READ) : null;
+    }
+
+    private static void fsync(final FileChannel ofDirectory) throws IOException
+    {
+        if (null != ofDirectory)
+        {
+            ofDirectory.force(true);
         }
     }
 
@@ -142,21 +156,7 @@ public final class FileStorage implements Storage
      */
     public static boolean isFitForMapping(final Path directory)
     {
-        return FIT_FOR_MAPPING.contains(typeOf(directory));
-    }
-
-    /** The name of the kind of a file's file system; empty if it is not known. */
-    static String typeOf(final Path file)
-    {
-        try
-        {
-            return Files.getFileStore(file).type();
-        }
-        catch (final IOException ignore)
-        {
-            // In a chroot the JVM does not find where the file system is mounted.
-            return "";
-        }
+        return FIT_FOR_MAPPING.contains(Platform.fileSystemOf(directory));
     }
 
     @Override
@@ -324,7 +324,7 @@ public final class FileStorage implements Storage
     {
         try
         {
-            directoryChannel.force(true);
+            fsync(directoryChannel);
         }
         catch (final IOException ex)
         {

@@ -1,5 +1,6 @@
 package io.ukehi.internal.storage;
 
+import io.ukehi.internal.os.Platform;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.invoke.VarHandle;
@@ -7,7 +8,6 @@ import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileChannel.MapMode;
 import org.agrona.BufferUtil;
-import org.agrona.SystemUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -23,8 +23,6 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class SharedMapping implements AutoCloseable
 {
-    private static final boolean IS_LINUX = SystemUtil.isLinux();
-
     private final MappedByteBuffer mapped;
     private final UnsafeBuffer pages;
     private boolean isBypassed;
@@ -111,7 +109,7 @@ final class SharedMapping implements AutoCloseable
     {
         try
         {
-            if (!IS_LINUX)
+            if (!Platform.IS_LINUX)
             {
                 mapped.force();
             }

@@ -1,5 +1,6 @@
 package io.ukehi.internal.storage;
 
+import io.ukehi.internal.os.Platform;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -40,7 +41,7 @@ final class StagingMemory implements AutoCloseable
         this.channel = channel;
         this.mapped = mapped;
         this.buffer = new UnsafeBuffer(mapped);
-        this.needsRoom = "tmpfs".equals(FileStorage.typeOf(path.toAbsolutePath().getParent()));
+        this.needsRoom = "tmpfs".equals(Platform.fileSystemOf(path.toAbsolutePath().getParent()));
     }
 
     /**
@@ -49,6 +50,10 @@ final class StagingMemory implements AutoCloseable
      */
     static StagingMemory create(final Path path, final int length) throws IOException
     {
+        if (!Platform.IS_LINUX)
+        {
+            return createPortably(length);
+        }
         final FileChannel channel = FileChannels.open(path, StandardOpenOption.CREATE,
             StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.READ, StandardOpenOption.WRITE);
         try
@@ -57,6 +62,25 @@ final class StagingMemory implements AutoCloseable
             channel.truncate(0);
             Files.delete(path);
             return new StagingMemory(path, channel, mapped);
+        }
+        catch (final Throwable thrown)
+        {
+            CloseHelper.quietClose(channel);
+            throw thrown;
+        }
+    }
+
+    /** Windows can neither shorten nor delete a mapped file, and only Linux promises that a mapping grows with it. */
+    private static StagingMemory createPortably(final int length) throws IOException
+    {
+        final Path path = Files.createTempFile("ukehi-staging", null);
+        final FileChannel channel = FileChannels.open(
+            path, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
+        try
+        {
+            final StagingMemory memory = new StagingMemory(path, channel, channel.map(MapMode.PRIVATE, 0, length));
+            memory.touchedTo = length;
+            return memory;
         }
         catch (final Throwable thrown)
         {
@@ -105,7 +129,7 @@ final class StagingMemory implements AutoCloseable
     @Override
     public void close()
     {
-        CloseHelper.quietClose(channel);
         BufferUtil.free(mapped);
+        CloseHelper.quietClose(channel);
     }
 }

@@ -8,12 +8,19 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Reads the operators' token: the setting itself, or the file that it names after {@code @}. */
 public final class HttpToken
 {
     private static final int MIN_LENGTH = 16;
+
+    /** A variable of a shell, of Windows or of a template, or the words of an example. */
+    private static final Pattern PLACEHOLDER = Pattern.compile(
+        ".*(\\$\\{[A-Za-z_][^}]*}|\\$\\([A-Za-z_<][^)]*\\)|\\{\\{.+}}|<%.+%>|#\\{[A-Za-z_][^}]*}).*|" +
+        "\\$(env:)?([A-Z][A-Z0-9]*(_[A-Z0-9]+)*|[a-z][a-z0-9]*(_[a-z0-9]+)+)|%\\w+%|<[\\w .-]+>|__[A-Z_]+__|`.+`|" +
+        "(?i:.*(?<![a-z])(change|replace)[-_ ]?(me|this)(?![a-z]).*|your[-_ ].*(token|secret).*)");
 
     private HttpToken()
     {
@@ -35,6 +42,13 @@ public final class HttpToken
         try
         {
             final String token = resolve(setting);
+            if (PLACEHOLDER.matcher(TypedText.unquoted(token)).matches())
+            {
+                problems.add("is a placeholder that nothing has replaced, so anybody could guess it. Ukehi expands " +
+                    "no variables: set the variable UKEHI_HTTP_TOKEN, or write @ and the name of a file with a " +
+                    "random token");
+                return null;
+            }
             if (token.length() >= MIN_LENGTH)
             {
                 return token;

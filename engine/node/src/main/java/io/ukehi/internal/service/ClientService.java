@@ -13,6 +13,7 @@ import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StatusReplyEncoder;
 import io.ukehi.internal.bounded.BufferPool;
 import io.ukehi.internal.consensus.Raft;
+import io.ukehi.internal.consensus.VoterCount;
 import io.ukehi.internal.raft.DoubtStore;
 import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.RaftLog;
@@ -302,6 +303,7 @@ public final class ClientService implements ClientHandler
     {
         final Raft raft = replica.raft();
         final RaftLog log = replica.log();
+        final VoterCount voters = raft.voterCount();
         status.term(raft.term())
             .leaderId(raft.leaderId())
             .role(replica.isRecovering() ? NodeRole.RECOVERING : roleOf(raft))
@@ -331,6 +333,11 @@ public final class ClientService implements ClientHandler
             .differenceCount(replica.checks().stateDifferenceCount())
             .lagEntries(replica.catchUp().entries())
             .catchUpSeconds(replica.catchUp().seconds())
+            .voterCount(voters.voters())
+            .upToDateVoters(voters.upToDate())
+            .spareVoters(voters.spare())
+            .cutOffId(voters.cutOffId())
+            .replaced((short)(raft.isReplaced() ? 1 : 0))
             .clusterTimeNs(Role.LEADER == raft.role() && log.lastIndex() > 0 ? raft.clusterTimeNs() : 0);
     }
 }

@@ -43,7 +43,9 @@ function notesOf(member, leader) {
     return notes;
   }
   if (now.damagedIndex > 0) notes.push(['bad', `Entry ${now.damagedIndex} is damaged, and waits for repair`]);
-  if (now.doubtfulTo > 0) notes.push(['warn', 'May have lost acknowledged entries: does not vote until it has caught up']);
+  if (leader && leader.now.cutOffId === member.id) notes.push(['bad', 'The leader does not hear it']);
+  if (now.replaced) notes.push(['bad', 'Has lost its log, and will not vote: remove it and add it again']);
+  else if (now.doubtfulTo > 0) notes.push(['warn', 'May have lost acknowledged entries: does not vote until it has caught up']);
   if (now.role === 'recovering') notes.push(['warn', `Replaying its log: entry ${now.appliedIndex} of ${now.replayToIndex}`]);
   if (now.snapshotLoadedPercent >= 0) notes.push(['soft', `Loading a snapshot: ${now.snapshotLoadedPercent} %`]);
   if (now.snapshotReceivedPercent >= 0) notes.push(['soft', `Receiving a snapshot: ${now.snapshotReceivedPercent} %`]);
@@ -65,12 +67,19 @@ function behind(now, committed) {
 
 // ---- Header and table -----------------------------------------------------------------------------------------------
 
+/** Leaders of 0.4.0 and before do not say. */
+function spareOf(now) {
+  if (!(now.voterCount > 1)) return '';
+  return `; ${now.upToDateVoters} of ${now.voterCount} voters are up to date, and the cluster can lose ${now.spareVoters || 'none'}`;
+}
+
 function showState(members, leader) {
   const bad = members.filter(one => one.notes.some(note => note[0] === 'bad')).map(one => one.id);
   const warned = members.filter(one => one.notes.some(note => note[0] === 'warn')).map(one => one.id);
-  const leads = leader ? `Member ${leader.id} leads in term ${leader.now.term}` : null;
+  const leads = leader ? `Member ${leader.id} leads in term ${leader.now.term}${spareOf(leader.now)}` : null;
+  const isShort = leader && leader.now.upToDateVoters < leader.now.voterCount;
   const known = members.find(one => one.now && one.now.leaderId > 0);
-  if (leads && !bad.length && !warned.length) state('good', leads);
+  if (leads && !bad.length && !warned.length) state(isShort ? 'warn' : 'good', leads);
   else if (leads) state(bad.length ? 'bad' : 'warn', `${leads}; look at member ${[...bad, ...warned].join(', ')}`);
   else if (known) state('good', `Member ${known.now.leaderId} leads in term ${known.now.term}`);
   else state('bad', 'No leader: commands wait');

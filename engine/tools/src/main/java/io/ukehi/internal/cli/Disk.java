@@ -1,5 +1,6 @@
 package io.ukehi.internal.cli;
 
+import io.ukehi.internal.os.Platform;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -40,11 +41,7 @@ final class Disk
     static Finding check(final Path directory, final long neededLength, final Predicate<Path> isWritable)
         throws IOException
     {
-        Path existing = directory.toAbsolutePath();
-        while (!Files.exists(existing))
-        {
-            existing = existing.getParent();
-        }
+        final Path existing = nearestThatExists(directory);
         if (!Files.isDirectory(existing) || !isWritable.test(existing))
         {
             return Finding.problem(WHAT, "this user cannot write to " + existing +
@@ -57,9 +54,10 @@ final class Disk
                 Files.getOwner(denied).getName() + ": give all files to the user that runs the member, with " +
                 "\"chown -R USER " + directory + "\", and let that user read and write them");
         }
-        final String type = typeOf(existing);
+        final String type = Platform.fileSystemOf(existing);
         final long freeLength = existing.toFile().getUsableSpace();
-        final String place = directory + " (" + type + ", " + freeLength / MEBIBYTE + " MiB free)";
+        final String place = directory + " (" + (type.isEmpty() ? "" : type + ", ") + freeLength / MEBIBYTE +
+            " MiB free)";
         if (freeLength < neededLength)
         {
             return Finding.problem(WHAT, place + ": a member needs " + neededLength / MEBIBYTE +
@@ -78,6 +76,16 @@ final class Disk
         return fsyncMs > SLOW_MS ?
             Finding.warning(WHAT, detail + ". Each command waits for that: use a faster disk") :
             Finding.ok(WHAT, detail);
+    }
+
+    static Path nearestThatExists(final Path directory)
+    {
+        Path existing = directory.toAbsolutePath();
+        while (!Files.exists(existing))
+        {
+            existing = existing.getParent();
+        }
+        return existing;
     }
 
     /** A file that the member could not open, as after one start with sudo; null if there is none. */
@@ -106,19 +114,6 @@ final class Disk
             }
         }
         return null;
-    }
-
-    private static String typeOf(final Path directory)
-    {
-        try
-        {
-            return Files.getFileStore(directory).type();
-        }
-        catch (final IOException ignore)
-        {
-            // In a chroot the JVM does not find where the file system is mounted.
-            return "unknown file system";
-        }
     }
 
     private static long medianFsyncNs(final Path directory) throws IOException

@@ -1,7 +1,10 @@
 package io.ukehi.internal.cli;
 
 import io.ukehi.internal.cli.common.Output;
+import io.ukehi.internal.os.Platform;
+import io.ukehi.internal.settings.SettingsFile;
 import io.ukehi.kv.KvStateMachine;
+import io.ukehi.log.Durability;
 import io.ukehi.node.DriverMode;
 import io.ukehi.node.NodeContext;
 import java.io.IOException;
@@ -38,9 +41,16 @@ final class DoctorCommand implements Callable<Integer>
         context.stateMachine(new KvStateMachine()).conclude();
         final List<Finding> findings = new ArrayList<>();
         findings.add(Finding.ok("settings", "member " + context.memberId() + " of " + context.members()));
+        if (null != config)
+        {
+            SettingsFile.read(config).repetitions().forEach(text -> findings.add(Finding.warning("settings", text)));
+        }
         Addresses.check(context, findings);
         Exposure.check(context, findings);
-        findings.add(Disk.check(Path.of(context.dataDirectoryName()), 2L * context.segmentLength()));
+        final Path data = Path.of(context.dataDirectoryName());
+        findings.add(Disk.check(data, 2L * context.segmentLength()));
+        Platform.limits(Disk.nearestThatExists(data), Durability.ASYNC != context.durability())
+            .forEach(limit -> findings.add(Finding.warning("platform", limit)));
         context.describeBudget().forEach(line -> findings.add(Finding.ok("budget", line)));
         context.budgetWarnings().forEach(warning -> findings.add(Finding.warning("budget", "the member " + warning)));
         if (DriverMode.EXTERNAL == context.driverMode())

@@ -3,6 +3,7 @@ package io.ukehi.internal.cli;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.MemberChecks;
 import io.ukehi.client.MemberLag;
+import io.ukehi.client.MemberQuorum;
 import io.ukehi.client.MemberSnapshots;
 import io.ukehi.client.MemberStatus;
 import io.ukehi.client.MemberVersions;
@@ -10,11 +11,10 @@ import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.internal.cli.common.ClusterOptions;
 import io.ukehi.internal.cli.common.LocalMember;
 import io.ukehi.internal.cli.common.Output;
+import io.ukehi.internal.client.ClientEndpoint;
 import io.ukehi.internal.client.ClusterIdentities;
 import io.ukehi.internal.http.StatusRequest;
 import io.ukehi.raft.MemberState;
-import org.json.JSONObject;
-
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.json.JSONObject;
 
 /**
  * Asks the members' HTTP endpoints for their status. An endpoint has the number of the client port, unless it is set to
@@ -70,7 +71,7 @@ final class HttpStatus
         final List<CompletableFuture<Answer>> answers = new ArrayList<>();
         for (final String endpoint : context.endpoints().split(","))
         {
-            final Matcher parts = ENDPOINT.matcher(endpoint);
+            final Matcher parts = ENDPOINT.matcher(ClientEndpoint.inShortForm(endpoint));
             answers.add(!parts.matches() ? CompletableFuture.completedFuture(null) : CompletableFuture.supplyAsync(() ->
             {
                 final int id = Integer.parseInt(parts.group(1));
@@ -144,6 +145,7 @@ final class HttpStatus
         final MemberSnapshots snapshots = member.snapshots();
         final MemberVersions versions = member.versions();
         final MemberChecks checks = member.checks();
+        final MemberQuorum quorum = member.quorum();
         return Output.object(
             "memberId", member.nodeId(), "clusterIdentity", Output.hex(member.identity()),
             "role", roleOf(member), "term", member.term(),
@@ -160,7 +162,9 @@ final class HttpStatus
             "highestRulesVersion", versions.highest(), "checkedIndex", checks.checkedIndex(),
             "differentIndex", checks.differentIndex(), "undecidedIndex", checks.undecidedIndex(),
             "lagEntries", member.lag().entries(), "catchUpSeconds", member.lag().seconds(),
-            "stateDifferenceCount", checks.differenceCount());
+            "stateDifferenceCount", checks.differenceCount(), "voterCount", quorum.voters(),
+            "upToDateVoters", quorum.upToDate(), "spareVoters", quorum.spare(), "cutOffId", quorum.cutOffId(),
+            "replaced", quorum.isReplaced() ? 1 : 0);
     }
 
     /** The member's state as it is printed: the word of the protocol, also for a state of a later version. */
@@ -209,7 +213,10 @@ final class HttpStatus
                 new MemberChecks(
                     values.optLong("checkedIndex"), values.optLong("differentIndex"), values.optLong("undecidedIndex"),
                     values.optLong("stateDifferenceCount")),
-                new MemberLag(values.optLong("lagEntries"), values.optLong("catchUpSeconds")));
+                new MemberLag(values.optLong("lagEntries"), values.optLong("catchUpSeconds")),
+                new MemberQuorum(
+                    values.optInt("voterCount"), values.optInt("upToDateVoters"), values.optInt("spareVoters"),
+                    values.optInt("cutOffId"), 1 == values.optInt("replaced")));
         }
     }
 }

@@ -4,54 +4,101 @@ import io.ukehi.client.ClientContext;
 import io.ukehi.client.ClusterStatus;
 import io.ukehi.client.MemberChecks;
 import io.ukehi.client.MemberLag;
+import io.ukehi.client.MemberQuorum;
 import io.ukehi.client.MemberSnapshots;
 import io.ukehi.client.MemberStatus;
 import io.ukehi.client.MemberVersions;
 import io.ukehi.internal.cli.common.ClusterCommand;
 import io.ukehi.internal.cli.common.Output;
+import io.ukehi.internal.cli.common.SecondsConverter;
 import io.ukehi.internal.events.VersionText;
-import picocli.CommandLine.Command;
-
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** {@code ukehi status}: asks each member for its status, whether it leads or not. */
 @Command(
     name = "status",
     description = "Prints the status of each member, in each group if there are several. Exit code 1 if there is no " +
-        "leader, a member does not answer or its certificate has expired, the members' states differ, a member " +
-        "waits at a failed entry, or members belong to different clusters, " +
-        "or to another one than ukehi.client.cluster.identity names.")
+        "leader, a member does not answer or its certificate has expired, a voter has long been cut off or has lost " +
+        "its data, the members' states differ, a member waits at a failed entry, or members belong to different " +
+        "clusters, or to another one than ukehi.client.cluster.identity names.")
 final class StatusCommand extends ClusterCommand
 {
     private static final double MIB = 1 << 20;
     /** From this part of its limit on, a store is nearly full. */
     private static final int NEARLY_FULL_PERCENT = 90;
     private static final String ROW = "%6s  %-13s %8s %10s %10s %10s %10s %10s  %-16s %9s %6s %7s%n";
+    private static final long POLL_MS = 200;
+
+    @Option(
+        names = "--wait",
+        paramLabel = "SECONDS",
+        converter = SecondsConverter.class,
+        description = "First waits for up to this time until all voters are up to date, so that you can stop one. " +
+            "Exit code 1 if they are not.")
+    private Integer waitSeconds;
+
+    /** For each group, what its leader had committed when the wait first found one. */
+    private final Map<Integer, Long> awaitedIndexes = new HashMap<>();
 
     @Override
-    public Integer call()
+    public Integer call() throws InterruptedException
     {
+        final long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(null == waitSeconds ? 0 : waitSeconds);
         try (StatusSource source = new StatusSource(cluster))
         {
-            final List<StatusSource.Group> groups = source.read();
-            groups.forEach(group -> print(group, groups.size() > 1, output));
-            return groups.stream().noneMatch(group -> group.isForeign() || group.isAnyLockedOut()) &&
-                groups.stream().map(StatusSource.Group::status).allMatch(StatusCommand::isHealthy) ? 0 : 1;
+            List<StatusSource.Group> groups = source.read();
+            while (!isGood(groups) && System.nanoTime() - deadlineNs < 0)
+            {
+                Thread.sleep(POLL_MS);
+                groups = source.read();
+            }
+            for (final StatusSource.Group group : groups)
+            {
+                print(group, groups.size() > 1, output);
+            }
+            return isGood(groups) ? 0 : 1;
         }
+    }
+
+    private boolean isGood(final List<StatusSource.Group> groups)
+    {
+        return groups.stream().allMatch(group -> !group.isForeign() && !group.isAnyLockedOut() &&
+            isHealthy(group.status()) && (null == waitSeconds || isWhole(group)));
     }
 
     private static boolean isHealthy(final ClusterStatus status)
     {
         return status.leaderId() > 0 && status.silent().isEmpty() && status.clusters().size() < 2 &&
-            status.members().stream().map(MemberStatus::checks)
-            .allMatch(checks -> 0 == checks.differentIndex() && 0 == checks.undecidedIndex());
+            0 == leaderOf(status).quorum().cutOffId() && status.members().stream().allMatch(member ->
+            0 == member.checks().differentIndex() && 0 == member.checks().undecidedIndex() &&
+            !member.quorum().isReplaced());
+    }
+
+    /** The leader knows the logs. The members themselves know their states, also if the leader runs 0.4.0. */
+    private boolean isWhole(final StatusSource.Group group)
+    {
+        final MemberStatus leader = leaderOf(group.status());
+        final long index = awaitedIndexes.computeIfAbsent(group.id(), id -> leader.commitIndex());
+        return leader.quorum().upToDate() == leader.quorum().voters() && group.status().members().stream().allMatch(
+            member -> member.leaderId() == leader.nodeId() && 0 == member.doubtfulTo() &&
+            member.appliedIndex() >= index && 0 == member.lag().entries());
+    }
+
+    private static MemberStatus leaderOf(final ClusterStatus status)
+    {
+        return status.members().stream().filter(member -> member.nodeId() == status.leaderId()).findFirst()
+            .orElse(null);
     }
 
     static void print(final StatusSource.Group group, final boolean isOneOfSeveral, final Output output)
@@ -112,13 +159,19 @@ final class StatusCommand extends ClusterCommand
                 member.sessionCount());
         }
         printClusters(status.clusters());
+        printVoters(leaderOf(status));
         status.members().stream().filter(member -> member.stateSize() >= 0)
             .max(Comparator.comparingLong(MemberStatus::appliedIndex)).ifPresent(StatusCommand::printStore);
         printVersions(status.members());
         printChecks(status.members());
         for (final MemberStatus member : status.members())
         {
-            if (0 != member.doubtfulTo())
+            if (member.quorum().isReplaced())
+            {
+                System.out.printf("%6d  has lost the log with which it became a member, and will not vote: remove " +
+                    "it and add it again, with \"ukehi members\"%n", member.nodeId());
+            }
+            else if (0 != member.doubtfulTo())
             {
                 System.out.printf("%6d  may have lost acknowledged entries %s: it does not vote or count in a " +
                     "majority until it has caught up with a leader%n", member.nodeId(),
@@ -136,6 +189,20 @@ final class StatusCommand extends ClusterCommand
         for (final int silent : status.silent())
         {
             System.out.printf("%6d  does not answer%n", silent);
+        }
+    }
+
+    private static void printVoters(final MemberStatus leader)
+    {
+        final MemberQuorum quorum = null == leader ? MemberQuorum.NONE : leader.quorum();
+        if (quorum.voters() > 0)
+        {
+            System.out.printf("%d of %d voters up to date: the cluster can lose %s%n",
+                quorum.upToDate(), quorum.voters(), 0 == quorum.spare() ? "none" : quorum.spare());
+        }
+        if (0 != quorum.cutOffId())
+        {
+            System.out.printf("%6d  is not heard by the leader: start it, or open the peer ports%n", quorum.cutOffId());
         }
     }
 

@@ -157,8 +157,10 @@ class LauncherTest
         final Path old = copies().get(0);
         final Process next = launch(Map.of("UKEHI_NO_BUILD", "1", "JAVA_HOME", JDK));
         awaitOutput("started");
-        assertFalse(Files.exists(old), "nobody runs from it any more");
-        assertEquals(1, copies().size());
+        // Without flock the launcher cannot tell that nobody runs from the old copy any more.
+        final boolean hasLocks = 0 == new ProcessBuilder("sh", "-c", "command -v flock").start().waitFor();
+        assertEquals(!hasLocks, Files.exists(old));
+        assertEquals(hasLocks ? 1 : 2, copies().size());
         assertEnds(next);
     }
 

@@ -91,6 +91,8 @@ class UkehiToolTest
         assertEquals(30, new SecondsConverter().convert("30"));
         assertEquals(30, new SecondsConverter().convert("30 S"));
         assertEquals(120, new SecondsConverter().convert("2m"));
+        assertEquals(2, new SecondsConverter().convert("1.5s"));
+        assertEquals(1, new SecondsConverter().convert("500ms"));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.ukehi.internal.cli.common;
 
 import io.ukehi.client.ClientContext;
+import io.ukehi.internal.client.ClientEndpoint;
 import io.ukehi.internal.http.HttpAddress;
 import io.ukehi.internal.os.FileErrors;
 import io.ukehi.internal.security.Credentials;
@@ -136,8 +137,8 @@ public final class LocalMember
     /** Gives a client this member's certificate, if its endpoints name one of this cluster's members. */
     void lendCertificateWithinCluster(final ClientContext context)
     {
-        final List<String> named =
-            Stream.of(context.endpoints().split(",")).map(entry -> entry.replaceFirst(".*=", "").strip()).toList();
+        final List<String> named = Stream.of(context.endpoints().split(",")).map(ClientEndpoint::inShortForm)
+            .map(entry -> entry.replaceFirst(".*=", "").strip()).toList();
         // A user who may not read the key can still ask for the status over HTTP.
         if (members.stream().map(NodeAddress::clientEndpoint).anyMatch(named::contains) &&
             Files.isReadable(Path.of(securityDirectory(), Credentials.KEY_FILE)))

@@ -1,27 +1,34 @@
 package io.ukehi.internal.cli.common;
 
-import java.util.Locale;
-import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import io.ukehi.internal.settings.TimeText;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads a number of seconds, with a unit or without. */
+/** Reads a number of seconds, or a time with its unit. A part of a second counts as a whole one. */
 public final class SecondsConverter implements ITypeConverter<Integer>
 {
-    private static final Pattern TIME = Pattern.compile("(\\d{1,9})\\s*([smh]?)");
-    private static final Map<String, Integer> UNITS = Map.of("", 1, "s", 1, "m", 60, "h", 3600);
-
     @Override
     public Integer convert(final String text)
     {
-        final Matcher time = TIME.matcher(text.strip().toLowerCase(Locale.ROOT));
-        final long seconds = time.matches() ? Long.parseLong(time.group(1)) * UNITS.get(time.group(2)) : -1;
+        final long seconds = secondsOf(text.strip());
         if (seconds < 0 || seconds > Integer.MAX_VALUE)
         {
             throw new TypeConversionException("'" + text + "' is no time in seconds: write 30, 30s or 2m");
         }
         return (int)seconds;
+    }
+
+    private static long secondsOf(final String text)
+    {
+        try
+        {
+            final long timeNs = TimeText.parse("", text.matches("[\\d.]+") ? text + "s" : text);
+            return timeNs < 0 ? -1 : Math.ceilDiv(timeNs, TimeUnit.SECONDS.toNanos(1));
+        }
+        catch (final IllegalArgumentException ignore)
+        {
+            return -1;
+        }
     }
 }

@@ -5,6 +5,7 @@ import io.ukehi.internal.archive.Recording;
 import io.ukehi.internal.backup.BackupFile;
 import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.log.LogConfig;
+import io.ukehi.internal.os.Platform;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.Terms;
 import io.ukehi.internal.replica.MemberDirectory;
@@ -14,7 +15,6 @@ import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.internal.snapshot.SnapshotOutput;
 import io.ukehi.internal.snapshot.SnapshotStore;
-import io.ukehi.internal.storage.BootId;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.log.Durability;
 import io.ukehi.log.StorageException;
@@ -205,7 +205,7 @@ public record ClusterRestore(List<Group> groups, Configuration configuration)
             MemberDirectory member = MemberDirectory.open(
                 storage, group.owner.clusterId(), group.owner.groupId(), memberId,
                 ThreadLocalRandom.current().nextLong() | 1, new LogConfig().segmentLength(segmentLength)
-                    .maxPayloadLength(longest).durability(Durability.EVERY).hasPeers(true).bootId(BootId.read()),
+                    .maxPayloadLength(longest).durability(Durability.EVERY).hasPeers(true).bootId(Platform.bootId()),
                 SystemNanoClock.INSTANCE))
         {
             try

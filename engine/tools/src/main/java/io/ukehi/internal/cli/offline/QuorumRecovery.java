@@ -9,6 +9,7 @@ import io.ukehi.internal.log.HardStateFile;
 import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.SegmentedLog;
+import io.ukehi.internal.os.Platform;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.EntryType;
@@ -19,7 +20,6 @@ import io.ukehi.internal.replica.SnapshotStart;
 import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.internal.snapshot.SnapshotStore;
-import io.ukehi.internal.storage.BootId;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.internal.storage.Origin;
 import io.ukehi.log.Durability;
@@ -101,7 +101,7 @@ public final class QuorumRecovery
         final SnapshotStore snapshots = snapshotsOf(directory, owner);
         final LogConfig config = new LogConfig().hasSnapshots(null != newestOf(snapshots))
             .snapshotIndex(() -> null == newestOf(snapshots) ? 0 : newestOf(snapshots).index())
-            .durability(Durability.EVERY).hasPeers(true).bootId(BootId.read()).logId(owner.logId());
+            .durability(Durability.EVERY).hasPeers(true).bootId(Platform.bootId()).logId(owner.logId());
         try (HardStateFile hardState = HardStateFile.open(storage);
             SegmentedLog log = SegmentedLog.open(storage, config, SystemNanoClock.INSTANCE))
         {

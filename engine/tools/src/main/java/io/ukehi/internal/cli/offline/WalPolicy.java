@@ -3,7 +3,7 @@ package io.ukehi.internal.cli.offline;
 import io.ukehi.internal.inspect.WalReport;
 import io.ukehi.internal.log.DoubtFile;
 import io.ukehi.internal.log.RecoveryReport;
-import io.ukehi.internal.storage.BootId;
+import io.ukehi.internal.os.Platform;
 import io.ukehi.log.CorruptionException;
 import io.ukehi.log.CorruptionPolicy;
 import io.ukehi.log.StorageException;
@@ -53,7 +53,7 @@ final class WalPolicy
         }
         try
         {
-            describe(StartRehearsal.of(directory, found, policy, BootId.read()), out);
+            describe(StartRehearsal.of(directory, found, policy, Platform.bootId()), out);
         }
         catch (final CorruptionException ex)
         {

@@ -1,0 +1,107 @@
+package io.ukehi.internal.os;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+
+/**
+ * What the operating system and a file system can do. Ukehi is made for Linux, and runs on macOS and Windows for
+ * development. Any thread.
+ */
+public final class Platform
+{
+    private static final String NAME = System.getProperty("os.name", "");
+
+    public static final boolean IS_LINUX = "Linux".equals(NAME);
+
+    /** Windows does not let Java open a directory. */
+    public static final boolean CAN_FSYNC_DIRECTORIES = !NAME.startsWith("Windows");
+
+    private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
+    private static final Set<String> COPY_ON_WRITE = Set.of("btrfs", "zfs", "bcachefs");
+
+    private Platform()
+    {
+    }
+
+    /** Makes the names in a directory durable, where the system can. */
+    public static void fsyncDirectory(final Path directory) throws IOException
+    {
+        if (CAN_FSYNC_DIRECTORIES)
+        {
+            try (FileChannel channel = FileChannel.open(directory))
+            {
+                channel.force(true);
+            }
+        }
+    }
+
+    /** The name of the kind of a file's file system; empty if it is not known. */
+    public static String fileSystemOf(final Path file)
+    {
+        try
+        {
+            return Files.getFileStore(file).type();
+        }
+        catch (final IOException ignore)
+        {
+            // In a chroot the JVM does not find where the file system is mounted.
+            return "";
+        }
+    }
+
+    /** A number that the operating system has chosen at random for the machine's current boot; 0 if it has none. */
+    public static long bootId()
+    {
+        try
+        {
+            final UUID id = UUID.fromString(Files.readString(BOOT_ID).trim());
+            return id.getMostSignificantBits() ^ id.getLeastSignificantBits();
+        }
+        catch (final IOException | IllegalArgumentException ignore)
+        {
+            // Not Linux, or hidden: then every start counts as one after a machine crash, which is the safe side.
+            return 0;
+        }
+    }
+
+    /**
+     * Says what a member cannot promise here, each as a warning for its operator.
+     *
+     * @param directory the data directory, or one above it that exists.
+     * @param isSynced  whether the member fsyncs its log.
+     */
+    public static List<String> limits(final Path directory, final boolean isSynced)
+    {
+        return limits(NAME, fileSystemOf(directory), isSynced || 0 != bootId());
+    }
+
+    /** @param isCrashClear whether a start can tell that a killed process has lost nothing. */
+    static List<String> limits(final String system, final String fileSystem, final boolean isCrashClear)
+    {
+        final List<String> limits = new ArrayList<>();
+        if (!"Linux".equals(system))
+        {
+            limits.add("Ukehi runs on " + system + " only for development: a power cut or a full disk may lose " +
+                "acknowledged commands here. Use Linux in production");
+        }
+        if (COPY_ON_WRITE.contains(fileSystem))
+        {
+            limits.add("the data directory is on " + fileSystem + ", which copies on write, so the log cannot " +
+                "reserve room. If the disk fills up, the member may stop instead of refusing commands. Keep room " +
+                "free, or use ext4 or XFS");
+        }
+        if (!isCrashClear)
+        {
+            limits.add("this system shows no boot id, so with ukehi.durability=ASYNC a killed member counts as one " +
+                "that may have lost entries. If half of the members are killed, they elect no leader. Use BATCH, " +
+                "or on Linux let the member read " + BOOT_ID);
+        }
+        return limits;
+    }
+}
