@@ -1,7 +1,6 @@
 package io.ukehi.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.log.Durability;
@@ -9,7 +8,6 @@ import io.ukehi.log.WriteMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -28,10 +26,9 @@ class WriteModeTest
     @Test
     void shouldMapTheLogAsTheSettingsOfEachStartSay() throws Exception
     {
-        assumeTrue(Set.of("ext4", "xfs", "tmpfs").contains(Files.getFileStore(directory).type()));
         final String members = NodeContext.membersOnFreePorts(1);
-        start(members, Durability.ASYNC, WriteMode.AUTO, true);
-        start(members, Durability.BATCH, WriteMode.AUTO, false);
+        start(members, Durability.ASYNC, WriteMode.MAPPED, true);
+        start(members, Durability.BATCH, new NodeContext().writeMode(), false);
         start(members, Durability.BATCH, WriteMode.MAPPED, true);
         start(members, Durability.ASYNC, WriteMode.SYSTEM_CALL, false);
     }

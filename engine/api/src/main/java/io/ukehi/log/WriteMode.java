@@ -4,17 +4,12 @@ package io.ukehi.log;
 public enum WriteMode
 {
     /**
-     * The faster mode for the {@link Durability}: {@link #MAPPED} with {@code ASYNC} on ext4, XFS and tmpfs, and
-     * otherwise {@link #SYSTEM_CALL}.
-     */
-    AUTO,
-
-    /**
-     * The log stores each batch into a shared mapping of its segment. While such a store waits for the file system, the
-     * JVM cannot collect garbage, so a stalled or frozen disk may stop all its threads.
+     * The log stores each batch into a shared mapping of its segment. That is quicker only for short batches without
+     * fsyncs. While such a store waits for the file system, the JVM cannot collect garbage, so a stalled or frozen disk
+     * may stop all its threads.
      */
     MAPPED,
 
-    /** The log writes each batch with a system call ({@code pwrite}). */
+    /** The log writes each batch with a system call ({@code pwrite}). This is the default. */
     SYSTEM_CALL
 }

@@ -710,7 +710,7 @@ public final class NodeContext
     }
 
     public static final String WRITE_MODE_PROP_NAME = "ukehi.write.mode";
-    static final Setting<WriteMode> WRITE_MODE = ALL.choice(WRITE_MODE_PROP_NAME, WriteMode.AUTO);
+    static final Setting<WriteMode> WRITE_MODE = ALL.choice(WRITE_MODE_PROP_NAME, WriteMode.SYSTEM_CALL);
 
     /** Whether the log writes through a shared mapping or with system calls. Any start may change it. */
     public NodeContext writeMode(final WriteMode value)

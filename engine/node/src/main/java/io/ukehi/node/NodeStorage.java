@@ -24,7 +24,7 @@ import io.ukehi.internal.storage.Origin;
 import io.ukehi.internal.storage.Storage;
 import io.ukehi.internal.thread.NodeThread;
 import io.ukehi.log.CorruptionPolicy;
-import io.ukehi.log.Durability;
+import io.ukehi.log.WriteMode;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
@@ -118,7 +118,7 @@ final class NodeStorage
             .maxPayloadLength(Math.max(
                 SessionGate.MAX_PAYLOAD_LENGTH, SessionGate.payloadLength(context.maxCommandLength())))
             .durability(context.durability())
-            .isMapped(isMapped())
+            .isMapped(WriteMode.MAPPED == context.writeMode())
             .corruptionPolicy(context.corruptionPolicy())
             .hasPeers(hasPeers())
             .errorHandler(errors)
@@ -149,18 +149,6 @@ final class NodeStorage
     boolean isEmpty()
     {
         return 0 == log.lastIndex() && 0 == snapshotIndex;
-    }
-
-    private boolean isMapped()
-    {
-        return switch (context.writeMode())
-        {
-            case MAPPED -> true;
-            case SYSTEM_CALL -> false;
-            // With fsyncs a mapping is slower, because each fsync makes the next store fault.
-            case AUTO -> Durability.ASYNC == context.durability() &&
-                FileStorage.isFitForMapping(Path.of(context.dataDirectoryName()));
-        };
     }
 
     private boolean hasPeers()

@@ -32,9 +32,6 @@ public final class FileStorage implements Storage
     private static final String DENIED = "permission denied. Run this as the member's user, and give that user the " +
         "data directory with all its files (chown -R)";
 
-    /** These file systems reserve the room for a page before they let a store change it. */
-    private static final Set<String> FIT_FOR_MAPPING = Set.of("ext4", "xfs", "tmpfs");
-
     private final Path directory;
     private final File directoryFile;
     /** Null where a directory cannot be opened. */
@@ -148,15 +145,6 @@ public final class FileStorage implements Storage
             throw new StorageException(directory + " is in use by a node: stop it first");
         }
         return lock;
-    }
-
-    /**
-     * Whether a directory's file system is known to suit {@link Mapping#isShared() shared mappings}. Others may accept
-     * a store for which they have no room, and lose it later.
-     */
-    public static boolean isFitForMapping(final Path directory)
-    {
-        return FIT_FOR_MAPPING.contains(Platform.fileSystemOf(directory));
     }
 
     @Override
