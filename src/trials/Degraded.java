@@ -1,10 +1,10 @@
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.security.Authority;
-import io.ukehi.internal.security.ClientIdentity;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.NodeCounters.Kind;
 import io.ukehi.node.UkehiNode;
+import io.ukehi.statemachine.ClientIdentity;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.table.BufferTable;
@@ -22,6 +22,8 @@ import java.time.Instant;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -167,6 +169,7 @@ class Degraded
             {
                 machines[3].delayNs = 5_000_000;
                 write(15_000, 8);
+                await(() -> nodes[3].counter(Kind.LAG_ENTRIES) > 10_000);
             }
             case "doubtful" ->
             {
@@ -220,12 +223,12 @@ class Degraded
             }
             case "clients-refused" ->
             {
-                final ClientContext context = new ClientContext().embeddedDriver(true)
+                final Supplier<ClientContext> context = () -> new ClientContext().embeddedDriver(true)
                     .endpoints("1=localhost:" + (port + 101)).connectTimeout(Duration.ofSeconds(3));
-                try (UkehiClient first = UkehiClient.connect(context.copy()))
+                try (UkehiClient first = UkehiClient.connect(context.get()))
                 {
                     first.request(new byte[1]);
-                    CloseHelper.quietClose(() -> UkehiClient.connect(context.copy()).request(new byte[1]));
+                    CloseHelper.quietClose(() -> UkehiClient.connect(context.get()).request(new byte[1]));
                 }
             }
             case "expired" -> await(() -> !nodes[3].health().isReady());
@@ -245,8 +248,10 @@ class Degraded
     {
         machines[id] = new Rows();
         final NodeContext context = new NodeContext().memberId(id).dataDirectory(directory.resolve("" + id))
-            .members(Stream.of(1, 2, 3).map(one -> one + "=localhost:" + (port + one) + ":" + (port + 100 + one)).toList())
-            .httpEndpoint("localhost").segmentLength(2 << 20).leaderPriority(1 == id ? 9 : 1).stateMachine(machines[id]);
+            .members(Stream.of(1, 2, 3).map(one -> one + "=localhost:" + (port + one) + ":" + (port + 100 + one))
+                .collect(Collectors.joining(",")))
+            .httpEndpoint("localhost").segmentLength(2 << 20).leaderPriority(1 == id ? 9 : 1)
+            .stateMachine(machines[id]);
         settings.accept(id, context);
         nodes[id] = UkehiNode.launch(context);
     }
@@ -270,7 +275,8 @@ class Degraded
 
     private void cutOff(final int id) throws Exception
     {
-        firewall("table inet wall { chain in { type filter hook input priority 0; udp dport " + (port + id) + " drop; }; }");
+        firewall("table inet wall { chain in { type filter hook input priority 0; udp dport " + (port + id) +
+            " drop; }; }");
     }
 
     private static void firewall(final String rules) throws Exception

@@ -58,9 +58,9 @@ firing()
 
 states=("$@")
 [ $# -gt 0 ] || mapfile -t states < <(printf '%s\n' "${!wanted[@]}" | sort)
-java 900 Degraded.java "$PORT" "${states[@]}" > program.log 2>&1 || bad "$(grep -A3 '^Exception' program.log)"
+java 900 Degraded.java "$PORT" "${states[@]}" > program.log 2>&1 || bad "$(tail -n 5 program.log)"
 for state in "${states[@]}"; do
-    [ -e "$state/after3" ] || { bad "$state: the members have not reached this state"; continue; }
+    [ -e "$state/after3" ] || { bad "$state is not reached: $(grep "^Exception in $state" program.log)"; continue; }
     found=$(firing "$state")
     missing=$(for alert in ${wanted[$state]}; do [[ " $found " = *" $alert "* ]] || echo "$alert"; done)
     if [[ -n $missing || -z ${wanted[$state]} && -n $found ]]; then

@@ -1,29 +1,22 @@
 #!/usr/bin/env bash
-# Measures the store with and without an archive in memory, in turns, and then replays what it has archived.
+# Three members archive the store's highest rate for 40 s, or for DURATION. Then a tenth and all of it is replayed.
 . "$(dirname "$0")/common.bash"
-mounts "$0"
-unset UKEHI_IDLE_STRATEGY
-mkdir archive
-mount -t tmpfs -o size=3g tmpfs archive
+unset UKEHI_IDLE_STRATEGY UKEHI_DRIVER_MODE
 export UKEHI_CLIENT_ENDPOINTS=$(clients 1 2 3)
-seconds=${DURATION:-5}
 
-for run in $(seq "${RUNS:-3}"); do
-    for directory in "" "$work/archive"; do
-        rm -rf 1 2 3 archive/*
-        for id in 1 2 3; do UKEHI_ARCHIVE_DIR=$directory start $id "$(members 1 2 3)"; done
-        await_leader "$(clients 1 2 3)"
-        for outstanding in 1 1024; do
-            echo "${directory:+with }${directory:+an archive}${directory:+, }$outstanding in flight:" \
-                "$(ukehi load --store --outstanding $outstanding --warm-up 3 --duration "$seconds" --output json | tail -n 1)"
-        done
-        for id in 1 2 3; do stop $id; done
-    done
-done
+for id in 1 2 3; do UKEHI_ARCHIVE_DIR=$work/archive start $id "$(members 1 2 3)"; done
+await_leader "$(clients 1 2 3)"
+rate=$("$tree/ukehi" load --store --outstanding 4096 --warm-up "${DURATION:-40}" --duration 5 --output json 2> load.txt |
+    sed -n 's/.*"perSecond":\([0-9]*\).*/\1/p')
+for id in 1 2 3; do stop $id; done
+echo "the cluster applies $rate commands a second"
 
-last=$(ukehi archive archive --output json | sed 's/.*"lastIndex":\([0-9]*\).*/\1/')
+last=$(ukehi archive archive --quick --output json | sed 's/.*"lastIndex":\([0-9]*\).*/\1/')
 for to in $((last / 10)) "$last"; do
     began=$(date +%s%N)
-    UKEHI_JAVA_OPTS=-Xmx256m ukehi replay archive --quiet --to "$to" 2> replayed.txt || bad "$(cat replayed.txt)"
-    echo "a replay of $to entries takes $((($(date +%s%N) - began) / 1000000)) ms"
+    UKEHI_JAVA_OPTS="-Xmx128m -Xlog:gc:file=gc.txt" ukehi replay archive --quiet --to "$to" 2> replayed.txt ||
+        bad "$(cat replayed.txt)"
+    ms=$((($(date +%s%N) - began) / 1000000))
+    echo "a replay of $to entries takes $ms ms, and keeps $(grep -oP -- '->\K\d+M' gc.txt | tail -n 1) of a heap of 128M"
 done
+if [ $((last * 1000 / ms)) -ge $((2 * rate)) ]; then good "$((last * 1000 / ms)) a second"; else bad "that is too slow"; fi

@@ -183,3 +183,25 @@ tests:
           - {labels: '{alertname="UkehiStatesDiffer", instance="b"}', value: 1}
           - {labels: '{alertname="UkehiCommandFailed", instance="c"}', value: 1}
           - {labels: '{alertname="UkehiCommandFailed", instance="d"}', value: 1}
+  - name: of three clusters, one is whole, one has lost its only spare voter, and one has a spare left
+    interval: 15s
+    input_series:
+      - {series: 'ukehi_voters{job="pods", instance="a", identity="aa"}', values: 3x40}
+      - {series: 'ukehi_voters_up_to_date{job="pods", instance="a"}', values: 3x40}
+      - {series: 'ukehi_voters_spare{job="pods", instance="a"}', values: 1x40}
+      - {series: 'ukehi_voters{job="pods", instance="follower", identity="aa"}', values: 3x40}
+      - {series: 'ukehi_voters_up_to_date{job="pods", instance="follower"}', values: 0x40}
+      - {series: 'ukehi_voters_spare{job="pods", instance="follower"}', values: 0x40}
+      - {series: 'ukehi_voters{job="pods", instance="b", identity="bb"}', values: 3x40}
+      - {series: 'ukehi_voters_up_to_date{job="pods", instance="b"}', values: 2x40}
+      - {series: 'ukehi_voters_spare{job="pods", instance="b"}', values: 0x40}
+      - {series: 'ukehi_voters{job="pods", instance="c", identity="cc"}', values: 5x40}
+      - {series: 'ukehi_voters_up_to_date{job="pods", instance="c"}', values: 4x40}
+      - {series: 'ukehi_voters_spare{job="pods", instance="c"}', values: 1x40}
+    promql_expr_test:
+      - expr: count by (alertname, identity) (ALERTS{alertstate="firing", alertname=~".*Voter.*"})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="UkehiNoSpareVoter", identity="bb"}', value: 1}
+          - {labels: '{alertname="UkehiVoterNotUpToDate", identity="bb"}', value: 1}
+          - {labels: '{alertname="UkehiVoterNotUpToDate", identity="cc"}', value: 1}

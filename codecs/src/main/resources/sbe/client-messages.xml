@@ -355,6 +355,7 @@
         <field name="spareVoters" id="41" type="int32" sinceVersion="7" description="How many of those can fail before commands wait"/>
         <field name="cutOffId" id="42" type="int32" sinceVersion="7" description="A voter that the leader has not heard for long; 0 if there is none"/>
         <field name="replaced" id="43" type="uint8" sinceVersion="7" description="1 if the cluster knows the member with another log, so that it must be removed and added again; otherwise 0"/>
+        <field name="awaitingVoters" id="44" type="uint8" sinceVersion="7" description="1 if the member has started, and does not count until the other voters have confirmed its data; otherwise 0"/>
     </sbe:message>
 
     <sbe:message name="Query" id="20" description="A query to the state machine, answered without a log entry; its bytes follow the block">

@@ -244,7 +244,7 @@ class ArchitectureTest
         final List<List<String>> parts = Stream.of(
             "Election VoteTally",
             "Leadership Appender Replicators Replicator SnapshotSender Handover Preference Demotion " +
-            "ConfigurationChange Reconfiguration ReadRounds RulesControl",
+            "ConfigurationChange Reconfiguration ReadRounds RulesControl VoterCount",
             "Follower SnapshotReceiver",
             "Doubt OldCopyCheck Bootstrap",
             "Introductions RunIds",
@@ -291,7 +291,7 @@ class ArchitectureTest
             .and().doNotHaveFullyQualifiedName("io.ukehi.testkit.OtherJvm")
             .should().callMethodWhere(describe("a thread's method is called, other than to ask who calls",
                 call -> call.getTargetOwner().isEquivalentTo(Thread.class) &&
-                    !Set.of("onSpinWait", "currentThread").contains(call.getName())))
+                    !Set.of("onSpinWait", "currentThread", "holdsLock").contains(call.getName())))
             .orShould().dependOnClassesThat().resideInAPackage("java.util.concurrent.locks")
             .orShould().dependOnClassesThat().haveNameMatching("java\\.util\\.concurrent\\.(Execut|Fork|Comple).*")
             .orShould().dependOnClassesThat().haveNameMatching("java\\.util\\.Timer.*")
@@ -329,6 +329,8 @@ class ArchitectureTest
             packageOf("internal.security"), packageOf("internal.aeron"), packageOf("internal.http"),
             packageOf("bridge"), packageOf("internal.tcp"), packageOf("testkit"))
             .and().doNotBelongToAnyOf(EventLine.class, EventHistory.class)
+            // A person's "14:01" depends on the present day.
+            .and().doNotHaveFullyQualifiedName("io.ukehi.replay.Replay")
             .should().accessTargetWhere(describe("a clock is read", ArchitectureTest::isClockRead))
             .orShould().dependOnClassesThat()
             .haveNameMatching("org\\.agrona\\.concurrent\\.(System|Offset|HighRes|Cached).*Clock")
@@ -353,7 +355,7 @@ class ArchitectureTest
             packageOf("internal.shm"), packageOf("internal.os"), packageOf("internal.inspect"), packageOf("bridge"))
             .and().haveNameNotMatching(".*\\.fencing\\.(FileFencingGuard|GuardFile).*")
             .and().doNotHaveFullyQualifiedName(SettingsFile.class.getName())
-            .and().haveNameNotMatching(".*\\.archive\\.(FileArchive|Archive|Timelines)(\\$.*)?")
+            .and().haveNameNotMatching(".*\\.archive\\.(FileArchive|Archive|Timelines|Pruning|Recording)(\\$.*)?")
             .and().haveNameNotMatching(".*\\.replay\\.(Replay|ArchiveReader)")
             // Unit tests call it, with the file of a stored description.
             .and().doNotHaveFullyQualifiedName("io.ukehi.records.Schema")
@@ -405,6 +407,7 @@ class ArchitectureTest
             packageOf("internal.settings"), packageOf("internal.assertion"), packageOf("internal.timing"),
             packageOf("internal.shm"), packageOf("node"), packageOf("client"), packageOf("internal.cli"),
             packageOf("internal.client"), packageOf("internal.aeron"))
+            .and().doNotHaveFullyQualifiedName("io.ukehi.internal.os.Platform")
             .and().doNotHaveFullyQualifiedName("io.ukehi.testkit.OtherJvm")
             .should().callMethodWhere(describe("the process is asked",
                 call -> call.getTargetOwner().isEquivalentTo(System.class) &&

@@ -83,7 +83,7 @@ class ClientPageTest
     @Test
     void shouldShowAReadModelThatCompiles(@TempDir final Path directory) throws IOException
     {
-        assertEquals(1, PagePrograms.compile(Files.readString(PAGE.resolveSibling("read-models.md")), directory));
+        assertEquals(2, PagePrograms.compile(Files.readString(PAGE.resolveSibling("read-models.md")), directory));
     }
 
     @Test

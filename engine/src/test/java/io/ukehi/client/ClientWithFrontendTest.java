@@ -67,6 +67,7 @@ class ClientWithFrontendTest implements IdleStrategy
             final ClientFrontendConfig config = new ClientFrontendConfig(7, 3, id);
             config.ingressChannel = "aeron:udp?endpoint=localhost:" + port;
             frontend = new ClientFrontend(new AeronFrontendPort(aeron, config, null), config, drops, null);
+            FakeNode.showOnDriver(aeron, 7, 3, id);
         }
 
         int doWork()

@@ -24,6 +24,8 @@ import io.ukehi.internal.os.FreePorts;
 import io.ukehi.internal.shm.Doorbell;
 import io.ukehi.internal.shm.DriverCounters;
 import io.ukehi.kv.KvClient;
+import java.io.File;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.GroupPrincipal;
@@ -31,6 +33,7 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -53,6 +56,7 @@ class LocalClientTest
     private static final Pattern IPC_READER = Pattern.compile("sub-pos: \\S+ \\S+ (\\d+) aeron:ipc.*");
 
     private final String aeronDirectory = System.getProperty(CommonContext.AERON_DIR_PROP_NAME);
+    private final Set<Thread> earlierThreads = Thread.getAllStackTraces().keySet();
     private final List<Throwable> errors = new CopyOnWriteArrayList<>();
 
     @TempDir
@@ -124,6 +128,16 @@ class LocalClientTest
         return readByIpc(node, true) - commands >= VALUE.length() && readByIpc(node, false) - replies >= VALUE.length();
     }
 
+    /** Waits until a member leads, and the client uses IPC only if that is member 1. A stall may move leadership. */
+    private static void awaitRoute(final UkehiClient client, final TestCluster cluster, final int leaderId)
+    {
+        await(() ->
+        {
+            lead(cluster, leaderId);
+            return 1 == leaderId == isByIpc(client, cluster.node(1));
+        });
+    }
+
     private static void lead(final TestCluster cluster, final int id)
     {
         await(() ->
@@ -150,8 +164,7 @@ class LocalClientTest
                 cluster.stop(1);
                 new KvClient(client).put("b", "1");
                 cluster.start(1);
-                lead(cluster, 1);
-                await(() -> isByIpc(client, cluster.node(1)));
+                awaitRoute(client, cluster, 1);
             }
             assertEquals(sessionId, client.sessionId());
             assertEquals(0, client.stats().driversLost(), "the other members were never out of reach");
@@ -171,8 +184,7 @@ class LocalClientTest
             {
                 new KvClient(client).put("b", "1");
                 cluster.start(1);
-                lead(cluster, 1);
-                await(() -> isByIpc(client, cluster.node(1)));
+                awaitRoute(client, cluster, 1);
             }
         }
     }
@@ -205,12 +217,11 @@ class LocalClientTest
             try (UkehiClient client = UkehiClient.connect(beside(cluster).aeronDirectoryName(name)))
             {
                 final long sessionId = client.sessionId();
-                assertFalse(isByIpc(client, cluster.node(1)));
+                awaitRoute(client, cluster, 2);
                 cluster.stop(1);
                 new KvClient(client).put("b", "1");
                 cluster.start(1);
-                lead(cluster, 1);
-                await(() -> isByIpc(client, cluster.node(1)));
+                awaitRoute(client, cluster, 1);
                 assertEquals(0, client.stats().driversLost(), "the driver has outlived the member");
                 assertFalse(hasOwnDriver());
 
@@ -219,9 +230,8 @@ class LocalClientTest
                 assertTrue(hasOwnDriver());
 
                 driver[0] = launchDriver(name);
-                lead(cluster, 1);
-                await(() -> isByIpc(client, cluster.node(1)));
-                assertFalse(hasOwnDriver());
+                awaitRoute(client, cluster, 1);
+                await(() -> !hasOwnDriver());
                 assertEquals(sessionId, client.sessionId());
             }
         }
@@ -231,9 +241,10 @@ class LocalClientTest
         }
     }
 
-    private static boolean hasOwnDriver()
+    private boolean hasOwnDriver()
     {
-        return Thread.getAllStackTraces().keySet().stream().anyMatch(it -> "ukehi-client-driver".equals(it.getName()));
+        return Thread.getAllStackTraces().keySet().stream()
+            .anyMatch(thread -> "ukehi-client-driver".equals(thread.getName()) && !earlierThreads.contains(thread));
     }
 
     @Test
@@ -309,7 +320,7 @@ class LocalClientTest
         {
             lead(cluster, 1);
             client.addMember(cluster.move(1), TIMEOUT);
-            assertTrue(isByIpc(client, cluster.node(1)));
+            awaitRoute(client, cluster, 1);
         }
     }
 
@@ -330,6 +341,7 @@ class LocalClientTest
             DriverFiles files = DriverFiles.map(cluster.node(1).context().aeronDirectoryName()))
         {
             client.submit(TestCluster.putCommand("a", "1").byteArray()).join();
+            await(() -> DriverCounters.find(files.counters(), Doorbell.CLIENT_TYPE_ID) >= 0);
             final int bell = DriverCounters.find(files.counters(), Doorbell.CLIENT_TYPE_ID);
             await(() -> files.counters().getCounterValue(bell) < 0);
         }
@@ -347,15 +359,25 @@ class LocalClientTest
             new KvClient(client).put("a", "1");
             final Path driver = Path.of(cluster.node(1).context().aeronDirectoryName());
             assertEquals("rwxr-x---", PosixFilePermissions.toString(Files.getPosixFilePermissions(driver)));
-            try (Stream<Path> streams = Files.list(driver.resolve("publications")))
+            // The driver adds and removes streams meanwhile.
+            await(() ->
             {
-                final List<Path> files = Stream.concat(streams, Stream.of(driver.resolve("cnc.dat"))).toList();
-                assertTrue(files.size() > 2, files::toString);
-                for (final Path file : files)
-                {
-                    assertEquals("rw-rw----", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
-                }
-            }
+                final File[] streams = driver.resolve("publications").toFile().listFiles();
+                return streams.length > 1 && Stream.of(streams).map(File::toPath).allMatch(LocalClientTest::isOfGroup);
+            });
+            assertTrue(isOfGroup(driver.resolve("cnc.dat")));
+        }
+    }
+
+    private static boolean isOfGroup(final Path file)
+    {
+        try
+        {
+            return "rw-rw----".equals(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
+        }
+        catch (final IOException ignore)
+        {
+            return false;
         }
     }
 

@@ -1,5 +1,11 @@
 package io.ukehi.node;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.settings.Settings;
 import io.ukehi.internal.storage.FileStorage;
@@ -19,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
@@ -31,12 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class NodeContextTest
 {
@@ -177,7 +178,7 @@ class NodeContextTest
         "ukehi.segment.length            | 1          | must be a number of bytes, 4k to 2147483647",
         "ukehi.segment.length            | 4m1        | must be a number of bytes",
         "ukehi.segment.length            | 100k       | must be a multiple of 4096",
-        "ukehi.segment.length            | 64.5m      | must be a number of bytes",
+        "ukehi.segment.length            | 64,5m      | must be a number of bytes",
         "ukehi.segment.length            | 8g         | must be a number of bytes",
         "ukehi.max.command.length        | 0          | must be a number of bytes, 1 to 16383k",
         "ukehi.max.command.length        | 1g         | must be a number of bytes, 1 to 16383k",
@@ -360,20 +361,21 @@ class NodeContextTest
     private static String setterOf(final String constant)
     {
         final StringBuilder name = new StringBuilder();
-        for (final String word : constant.replace("_PROP_NAME", "").toLowerCase().split("_"))
+        for (final String word : constant.replace("_PROP_NAME", "").toLowerCase(Locale.ROOT).split("_"))
         {
             name.append(name.isEmpty() ? word : Character.toUpperCase(word.charAt(0)) + word.substring(1));
         }
         return switch (name.toString())
         {
             case "dataDir" -> "dataDirectoryName";
+            case "archiveDir" -> "archiveDirectoryName";
             case "aeronDir" -> "aeronDirectoryName";
             case "securityDir" -> "securityDirectoryName";
             case "idleStrategy" -> "idleStrategyName";
             case "electionTimeoutMin", "electionTimeoutMax", "heartbeatInterval", "sessionTimeout", "readLeaseMargin",
                 "bootstrapTimeout", "demotionTimeout", "repairTimeout", "slowDiskThreshold", "slowDiskTimeout",
-                "snapshotInterval", "forcePause", "witnessTimeout", "keysRetention", "checkInterval" ->
-                name + "Ns";
+                "snapshotInterval", "forcePause", "witnessTimeout", "keysRetention", "checkInterval",
+                "archiveRetention" -> name + "Ns";
             default -> name.toString();
         };
     }

@@ -28,6 +28,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Files of settings as people and their editors write them. */
 class SettingsFileTest
 {
+    /** In the locale POSIX, a JVM takes only ASCII in the names of files. */
+    private static final String DATA = "UTF-8".equals(System.getProperty("sun.jnu.encoding")) ? "/daten-ü" : "/daten";
+
     @TempDir
     private Path directory;
 
@@ -39,7 +42,7 @@ class SettingsFileTest
     {
         file = directory.resolve("node.properties");
         clean = "# Größe\nukehi.member.id=1\nukehi.members=1=localhost:9001:9101\nukehi.data.dir=" + directory +
-            "/daten-ü\n";
+            DATA + "\n";
     }
 
     @Test
@@ -65,7 +68,7 @@ class SettingsFileTest
         final NodeContext context = NodeContext.load(file).stateMachine(new KvStateMachine()).conclude();
         assertEquals(1, context.memberId());
         assertEquals(9101, context.ownAddress().clientPort());
-        assertEquals(directory + "/daten-ü", context.dataDirectoryName());
+        assertEquals(directory + DATA, context.dataDirectoryName());
     }
 
     @ParameterizedTest

@@ -75,6 +75,9 @@ class ArchiveReaderTest
             indexes.add(node.submit(COMMANDS.encode(new Bank.Pay("ann", 1))).join().index());
         }
         Await.await(() -> node.counter(NodeCounters.Kind.CHECKED_INDEX) > indexes.getLast());
+        // The result of that check follows it in the log.
+        final long checkedIndex = node.counter(NodeCounters.Kind.CHECKED_INDEX);
+        Await.await(() -> node.counter(NodeCounters.Kind.APPLIED_INDEX) > checkedIndex);
     }
 
     private ClientContext client()

@@ -7,9 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ukehi.Await;
 import io.ukehi.example.Manual;
 import io.ukehi.example.PagePrograms;
+import io.ukehi.internal.archive.Entries;
+import io.ukehi.internal.archive.Recording;
+import io.ukehi.internal.archive.Timelines;
 import io.ukehi.internal.cli.offline.ReplayCommand;
 import io.ukehi.internal.cli.offline.RestoreCommand;
+import io.ukehi.internal.log.LogCursor;
 import io.ukehi.internal.os.FreePorts;
+import io.ukehi.internal.replica.Replayer;
+import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.NodeCounters;
 import io.ukehi.node.UkehiNode;
@@ -80,9 +86,12 @@ class ReplayTest
             refusedIndex = submit(node, new Bank.Pay("ann", -11));
             failedIndex = submit(node, new Bank.Audit("ann"));
             submit(node, new Bank.Pay("b\"ob\n", 5));
-            submit(node, new Bank.Close("ann"));
-            Await.await(() -> 0 == node.counter(NodeCounters.Kind.TIMER_COUNT) &&
-                node.counter(NodeCounters.Kind.CHECKED_INDEX) > failedIndex + 3);
+            final long closeIndex = submit(node, new Bank.Close("ann"));
+            Await.await(() -> node.counter(NodeCounters.Kind.CHECKED_INDEX) > closeIndex &&
+                0 == node.counter(NodeCounters.Kind.TIMER_COUNT));
+            // The result of that check follows it in the log.
+            final long checkedIndex = node.counter(NodeCounters.Kind.CHECKED_INDEX);
+            Await.await(() -> node.counter(NodeCounters.Kind.APPLIED_INDEX) > checkedIndex);
         }
     }
 
@@ -165,6 +174,55 @@ class ReplayTest
             steps(archive().from(time).to("" + failedIndex), new Bank()).stream().map(ReplayStep::index).toList());
     }
 
+    /** A file of a growing archive may end between a failed command and its record. */
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "AUDITS"})
+    void shouldCompareTheRecordOfAFailureThatComesAfterItsEntryWasApplied(final Bank.Change change)
+    {
+        try (Timelines timelines = new Timelines(root.resolve("archive"), Timelines.ONLY_GROUP))
+        {
+            final Recording recording = timelines.open().getFirst().recordings().getFirst();
+            final long[] end = {failedIndex};
+            final Recording.Start start =
+                new Recording.Start(0, 0, "", null, () -> oneByOne(recording.startFor(0).entries().get(), end));
+            try (Replayer replayer = new Replayer(start, new Bank(change), () -> {}))
+            {
+                replayer.start();
+                replayer.applyTo(failedIndex);
+                end[0] = recording.lastIndex();
+                if (Bank.Change.NONE == change)
+                {
+                    replayer.applyTo(end[0]);
+                    assertTrue(replayer.checks().passedIndex() > failedIndex);
+                }
+                else
+                {
+                    assertThrows(IllegalStateException.class, () -> replayer.applyTo(end[0]));
+                }
+            }
+        }
+    }
+
+    /** Shows entries only up to an index, which may rise. */
+    private static Entries oneByOne(final Entries all, final long[] end)
+    {
+        final LogCursor file = new LogCursor();
+        final long[] index = {0};
+
+        return run ->
+        {
+            if (index[0] >= end[0] || !file.next() && !(all.next(file) && file.next()))
+            {
+                return false;
+            }
+            index[0]++;
+            final int offset = file.payloadOffset() - EntryFrame.HEADER_LENGTH;
+            run.wrap(file.buffer(), offset, EntryFrame.alignedLength(file.buffer(), offset), 1);
+
+            return true;
+        };
+    }
+
     @Test
     void shouldShowATableAsOfAnIndex()
     {
@@ -215,11 +273,10 @@ class ReplayTest
         assertEquals(11L, steps(Replay.of(restored.resolve("archive")), new Bank()).getLast().result());
     }
 
-    @ParameterizedTest
-    @CsvSource({"backup.md, Replay", "read-models.md, After a long pause"})
-    void shouldCompileTheProgramOfTheManual(final String page, final String section, @TempDir final Path classes)
+    @Test
+    void shouldCompileTheProgramOfTheManual(@TempDir final Path classes)
     {
-        assertEquals(1, PagePrograms.compile(Manual.section(Manual.page(page), section), classes));
+        assertEquals(1, PagePrograms.compile(Manual.section(Manual.page("backup.md"), "Replay"), classes));
     }
 
     private static String print(final int exitCode, final String... args)

@@ -65,7 +65,9 @@ class WalletHistoryProcessTest
                         index = node.submit(codec.encode(command)).join().index();
                         System.out.println(index);
                     }
-                    while (node.counter(NodeCounters.Kind.CHECKED_INDEX) < index)
+                    // The result of a check follows it in the log.
+                    while (node.counter(NodeCounters.Kind.CHECKED_INDEX) < index ||
+                        node.counter(NodeCounters.Kind.CHECKED_INDEX) >= node.counter(NodeCounters.Kind.APPLIED_INDEX))
                     {
                         Thread.sleep(10);
                     }

@@ -60,6 +60,12 @@ record ClusterSettings(
         return directories.get((memberId - 1) % directories.size()).resolve(system + "-" + memberId);
     }
 
+    /** In shared memory, so that an archive is on another device than the logs. */
+    String archiveDirectory()
+    {
+        return driverDirectory(0) + "-archive";
+    }
+
     /** Directory of the driver of a member, or of the client, which is number 0. */
     String driverDirectory(final int memberId)
     {

@@ -248,6 +248,7 @@ final class EchoCluster implements EchoClient
 
     static void deleteLogs(final ClusterSettings settings)
     {
+        IoUtil.delete(new File(settings.archiveDirectory()), true);
         settings.directories().forEach(directory -> IoUtil.delete(directory.toFile(), true));
     }
 }

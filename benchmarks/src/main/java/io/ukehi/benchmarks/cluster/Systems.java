@@ -27,6 +27,7 @@ final class Systems implements Iterable<String>
         BY_NAME.put("ukehi-one-thread", name -> new UkehiSystem(name, Threading.ONE_THREAD));
         BY_NAME.put(UkehiSystem.MAPPED, name -> new UkehiSystem(name, Threading.ONE_THREAD));
         BY_NAME.put(UkehiSystem.SYSTEM_CALL, name -> new UkehiSystem(name, Threading.ONE_THREAD));
+        BY_NAME.put(UkehiSystem.ARCHIVED, name -> new UkehiSystem(name, Threading.NODE_THREAD));
         BY_NAME.put("ukehi-read-index", name -> new UkehiSystem(name, Level.LINEARIZABLE));
         BY_NAME.put("ukehi-read-lease", name -> new UkehiSystem(name, Level.LEASE));
         BY_NAME.put("ukehi-read-follower", name -> new UkehiSystem(name, Level.FOLLOWER));

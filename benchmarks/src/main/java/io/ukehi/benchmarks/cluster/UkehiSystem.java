@@ -47,6 +47,9 @@ record UkehiSystem(String title, Threading threading, Level reads, Feed feed) im
     static final String MAPPED = "ukehi-mapped";
     static final String SYSTEM_CALL = "ukehi-system-call";
 
+    /** The title of the system whose members share an archive in memory. */
+    static final String ARCHIVED = "ukehi-archived";
+
     private static final int PEER_PORT = 0;
     private static final int CLIENT_PORT = 1;
 
@@ -121,6 +124,10 @@ record UkehiSystem(String title, Threading threading, Level reads, Feed feed) im
         if (MAPPED.equals(title) || SYSTEM_CALL.equals(title))
         {
             context.writeMode(MAPPED.equals(title) ? WriteMode.MAPPED : WriteMode.SYSTEM_CALL);
+        }
+        if (ARCHIVED.equals(title))
+        {
+            context.archiveDirectoryName(settings.archiveDirectory());
         }
         if (null != settings.disk())
         {

@@ -274,6 +274,11 @@ final class Explanations
      */
     private static String silence(final String responseChannel)
     {
+        if (responseChannel.startsWith("aeron:ipc"))
+        {
+            return "reached by IPC, but it has not answered: it may still be starting, so allow more time with " +
+                ClientContext.CONNECT_TIMEOUT_PROP_NAME;
+        }
         return "reached, but no answer came back to " + responseChannel.replaceFirst(".*=", "") +
             ": behind a firewall or an address translation, set " + ClientContext.RESPONSE_CHANNEL_PROP_NAME + " (" +
             Settings.environmentName(ClientContext.RESPONSE_CHANNEL_PROP_NAME) +

@@ -11,9 +11,10 @@ package io.ukehi.client;
  * @param cutOffId   a voter that the leader has not heard for ten seconds or more; 0 if there is none.
  * @param isReplaced whether the cluster knows this member with another log, as after its disk was emptied. It counts
  *                   only after it was removed and added again.
+ * @param isWaiting  whether this member has started, and waits for the other voters to confirm its data.
  */
-public record MemberQuorum(int voters, int upToDate, int spare, int cutOffId, boolean isReplaced)
+public record MemberQuorum(int voters, int upToDate, int spare, int cutOffId, boolean isReplaced, boolean isWaiting)
 {
     /** That of an ordinary follower. */
-    public static final MemberQuorum NONE = new MemberQuorum(0, 0, 0, 0, false);
+    public static final MemberQuorum NONE = new MemberQuorum(0, 0, 0, 0, false, false);
 }

@@ -156,8 +156,9 @@ public record MemberStatus(
     private static MemberQuorum quorumOf(final StatusReplyDecoder reply)
     {
         final boolean isReplaced = 1 == reply.replaced();
-        return reply.voterCount() <= 0 ? new MemberQuorum(0, 0, 0, 0, isReplaced) : new MemberQuorum(
-            reply.voterCount(), reply.upToDateVoters(), reply.spareVoters(), reply.cutOffId(), isReplaced);
+        final boolean isWaiting = 1 == reply.awaitingVoters();
+        return reply.voterCount() <= 0 ? new MemberQuorum(0, 0, 0, 0, isReplaced, isWaiting) : new MemberQuorum(
+            reply.voterCount(), reply.upToDateVoters(), reply.spareVoters(), reply.cutOffId(), isReplaced, isWaiting);
     }
 
     /** What the member is doing now: leading, following, recovering, and so on. */

@@ -45,7 +45,7 @@ public final class FakeCluster implements AutoCloseable, IdleStrategy
         {
             endpoints[i] = "localhost:" + FreePorts.pick();
             nodes[i] = new FakeNode(aeron, i + 1, "aeron:udp?endpoint=" + endpoints[i]);
-            nodes[i].showOnDriver(CLUSTER_ID, GROUP_ID);
+            FakeNode.showOnDriver(aeron, CLUSTER_ID, GROUP_ID, i + 1);
         }
     }
 

@@ -169,7 +169,7 @@ public final class FakeNode implements AutoCloseable
     }
 
     /** Adds the counter by which a client recognizes a member on its media driver. */
-    void showOnDriver(final long ofCluster, final int ofGroup)
+    static void showOnDriver(final Aeron aeron, final long ofCluster, final int ofGroup, final int nodeId)
     {
         final UnsafeBuffer key = new UnsafeBuffer(new byte[Long.BYTES + 2 * Integer.BYTES]);
         key.putLong(0, ofCluster, ByteOrder.LITTLE_ENDIAN);
@@ -498,7 +498,7 @@ public final class FakeNode implements AutoCloseable
             .role(leaderId == nodeId ? NodeRole.LEADER : NodeRole.FOLLOWER)
             .identity(identity).stateSize(-1).stateLimit(-1).clusterTimeNs(0)
             .rulesVersion(-1).lowestRulesVersion(-1).highestRulesVersion(-1).rulesVersionHeld((short)0)
-            .voterCount(0).replaced((short)0);
+            .voterCount(0).replaced((short)0).awaitingVoters((short)0);
         final int length = ofItsVersion(status.limit(), StatusReplyEncoder.identityEncodingOffset());
         answerOn(message.responseStreamId(), message.responseChannel());
         send(length);

@@ -82,8 +82,8 @@ public final class ArchiveReader
     }
 
     /**
-     * Delivers the messages of a topic from a position on. If the position has no index, the replay begins after the
-     * archive's last gap or at its beginning, and the listener's {@code onMissed} learns of older messages.
+     * Delivers the messages of a topic from a position on. If the position has a number and lies before the
+     * archive's beginning or its last gap, the replay begins there, and {@code onMissed} learns of older messages.
      *
      * @param archive the archive; with several groups, the directory of one group in it.
      * @param from    the position of a subscription to this topic.
@@ -127,14 +127,14 @@ public final class ArchiveReader
             return from;
         }
 
-        // A position without an index cannot tell which span it needs, and no reader can pass a gap.
-        final long fromIndex = 0 != from.index() || timeline.recordings().isEmpty() ?
-            from.index() : timeline.recordings().getLast().firstIndex();
+        // No reader can pass a gap. A topic's number is exact, so it shows whether the gap had any of its messages.
+        final long fromIndex = 0 == from.number() || timeline.recordings().isEmpty() ?
+            from.index() : Math.max(from.index(), timeline.recordings().getLast().firstIndex());
         final Timeline.Range range = Timeline.find(List.of(timeline), Moment.of(fromIndex), Moment.LATEST);
         // A subscription may have passed an entry of which it had not all messages yet. The number is exact.
         final long beforeIndex = range.fromIndex() - (0 == from.number() ? 1 : 2);
         final Recording.Start start = range.recording().startFor(beforeIndex);
-        if (0 != from.index() && start.index() >= from.index())
+        if (0 == from.number() && start.index() >= from.index())
         {
             throw new IllegalArgumentException("index " + from.index() + " lies within a snapshot\n" + timeline);
         }

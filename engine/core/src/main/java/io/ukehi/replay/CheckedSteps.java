@@ -39,7 +39,8 @@ final class CheckedSteps implements Consumer<ObservedMachine.Step>
         releaseConfirmed();
         held.add(step);
         heldLength += lengthOf(step);
-        isUnchecked |= heldLength > MAX_HELD_LENGTH || held.element().time().plus(MAX_WAIT).isBefore(step.time());
+        isUnchecked |= !checks.hasDigest() || heldLength > MAX_HELD_LENGTH ||
+            held.element().time().plus(MAX_WAIT).isBefore(step.time());
         if (isUnchecked)
         {
             releaseTo(step.index());
@@ -50,10 +51,6 @@ final class CheckedSteps implements Consumer<ObservedMachine.Step>
     long end(final long lastIndex)
     {
         releaseConfirmed();
-        if (isUnchecked || 0 == passedIndex)
-        {
-            releaseTo(lastIndex);
-        }
 
         return held.isEmpty() ? lastIndex : held.element().index() - 1;
     }

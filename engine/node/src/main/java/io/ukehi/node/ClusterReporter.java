@@ -4,6 +4,7 @@ import io.ukehi.internal.raft.ClusterListener;
 import io.ukehi.internal.raft.ClusterMemory;
 import io.ukehi.internal.raft.Configuration;
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -136,7 +137,8 @@ final class ClusterReporter implements ClusterListener
     public void onClockDifference(final int otherId, final long differenceNs)
     {
         final double seconds = Math.abs(differenceNs) / (double)TimeUnit.SECONDS.toNanos(1);
-        report.accept(String.format("the clock of member %d is %.1f s %s that of member %d. Elections, sessions and " +
+        report.accept(String.format(Locale.ROOT,
+            "the clock of member %d is %.1f s %s that of member %d. Elections, sessions and " +
             "locks do not depend on it, but correct it", otherId, seconds,
             differenceNs > 0 ? "ahead of" : "behind", memberId));
     }
@@ -185,6 +187,6 @@ final class ClusterReporter implements ClusterListener
 
     private static String mebibytes(final long bytes)
     {
-        return String.format("%.1f MiB", bytes / (double)(1 << 20));
+        return String.format(Locale.ROOT, "%.1f MiB", bytes / (double)(1 << 20));
     }
 }

@@ -395,7 +395,8 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
             TimeUnit.NANOSECONDS.toSeconds(replica.sessions().senders().longestIdleNs(replica.appliedClusterTimeNs())));
         counters.stage(NodeCounters.Kind.LAG_ENTRIES, replica.catchUp().entries());
         counters.stage(NodeCounters.Kind.CATCH_UP_SECONDS, replica.catchUp().seconds());
-        counters.stage(NodeCounters.Kind.REPLACED, raft.isReplaced() ? 1 : 0);
+        counters.stage(NodeCounters.Kind.REPLACED, raft.isReplacedForGood() ? 1 : 0);
+        counters.stage(NodeCounters.Kind.AWAITING_VOTERS, raft.isHeldByVoters() ? 1 : 0);
         stage(raft.voterCount());
         stage(replica.checks());
         events.showVersions();

@@ -20,7 +20,7 @@ final class NodeArchive implements AutoCloseable
 {
     private static final long IDLE_NS = TimeUnit.MILLISECONDS.toNanos(100);
     /** An archive that hangs must not keep a member from stopping. */
-    private static final long END_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final long END_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
     private static final double NS_PER_SECOND = 1e9;
 
     final ArchiveLink link = new ArchiveLink();

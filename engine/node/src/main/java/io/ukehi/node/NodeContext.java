@@ -1493,8 +1493,11 @@ public final class NodeContext
         return context;
     }
 
-    /** Slips in the environment and in the file, with which a member starts all the same. */
-    List<String> settingsWarnings()
+    /**
+     * Returns the slips with which a member starts all the same: unknown variables of the environment, and settings
+     * that stand twice in the file. The node logs them when it starts. The wording may change.
+     */
+    public List<String> settingsWarnings()
     {
         return Stream.concat(settings.ignoredVariables().stream(),
             Stream.ofNullable(settingsFile).flatMap(file -> file.repetitions().stream())).toList();

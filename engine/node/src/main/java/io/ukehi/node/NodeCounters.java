@@ -196,7 +196,10 @@ public final class NodeCounters implements AutoCloseable
         CUT_OFF_ID,
 
         /** 1 if the cluster knows this member with another log, so that it must be removed and added again. */
-        REPLACED;
+        REPLACED,
+
+        /** 1 if this member has started, and does not count until the other voters have confirmed its data. */
+        AWAITING_VOTERS;
 
         /** The name in the label of the Aeron counter. */
         String label()
@@ -364,7 +367,8 @@ public final class NodeCounters implements AutoCloseable
                 addOfKeysAndSenders(kind, value, to);
             case RULES_VERSION, RULES_VERSION_HELD, LOWEST_RULES_VERSION, HIGHEST_RULES_VERSION ->
                 addOfVersions(kind, value, to);
-            case VOTER_COUNT, UP_TO_DATE_VOTERS, SPARE_VOTERS, CUT_OFF_ID, REPLACED -> addOfVoters(kind, value, to);
+            case VOTER_COUNT, UP_TO_DATE_VOTERS, SPARE_VOTERS, CUT_OFF_ID, REPLACED, AWAITING_VOTERS ->
+                addOfVoters(kind, value, to);
             case ERROR_COUNT, DROP_COUNT, REFUSED_CLIENT_COUNT, SILENT_CLIENT_COUNT, SLOW_CLIENT_COUNT,
                 HALF_OPEN_CLIENT_COUNT, SNAPSHOT_RECEIVED_PERCENT, SNAPSHOT_SENT_PERCENT, SNAPSHOT_LOADED_PERCENT ->
             {
@@ -384,7 +388,7 @@ public final class NodeCounters implements AutoCloseable
             case REPLACED -> to.gauge("ukehi_replaced", "1 if the member must be removed and added again", value);
             default ->
             {
-                // Each member has ukehi_voters, and an id is no measure.
+                // The others are details for the status, and each member has ukehi_voters.
             }
         }
     }

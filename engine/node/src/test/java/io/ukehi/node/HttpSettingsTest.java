@@ -55,7 +55,8 @@ class HttpSettingsTest
     @ParameterizedTest
     @ValueSource(strings = {"${UKEHI_ADMIN_TOKEN}", "\"${ADMIN_TOKEN:-none}\"", "$UKEHI_ADMIN_TOKEN",
         "%UKEHI_ADMIN_TOKEN%", "$(cat /etc/ukehi/token)", "{{ vault_ukehi_token }}", "<your admin token>",
-        "prod-${ADMIN_TOKEN}", "CHANGE_ME_PLEASE_1234", "$env:UKEHI_ADMIN_TOKEN"})
+        "prod-${ADMIN_TOKEN}", "CHANGE_ME_PLEASE_1234", "$env:UKEHI_ADMIN_TOKEN", "$ukehiAdminToken1",
+        "prod-$UKEHI_ADMIN_TOKEN", "REPLACE_WITH_YOUR_TOKEN"})
     void shouldRefuseAPlaceholder(final String text, @TempDir final Path directory) throws IOException
     {
         final List<String> problems = new ArrayList<>();

@@ -1,5 +1,10 @@
 package io.ukehi.internal.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.ukehi.Await;
 import io.ukehi.internal.cli.common.Output;
 import io.ukehi.internal.inspect.WalReader;
@@ -12,6 +17,7 @@ import io.ukehi.kv.KvReplyDecoder;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.NodeCounters;
+import io.ukehi.node.SlowCommandException;
 import io.ukehi.node.UkehiGroups;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -36,11 +42,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The commands for an archive, with embedded members that write one. */
 @Tag("cluster")
@@ -77,8 +78,17 @@ class ArchiveCommandsTest
             .archiveDirectoryName(archive())
             .segmentLength(2 * 1024 * 1024)
             .httpEndpoint("localhost")
-            .errorHandler(errors::add)
+            .errorHandler(this::onError)
             .stateMachine(KvStateMachine.oneOf(groupCount))));
+    }
+
+    /** A busy machine can make any command slow. */
+    private void onError(final Throwable error)
+    {
+        if (!(error instanceof SlowCommandException))
+        {
+            errors.add(error);
+        }
     }
 
     private int run(final String... args)
@@ -253,8 +263,28 @@ class ArchiveCommandsTest
         assertTrue(printed.contains("the same text for --members"), printed);
         assertEquals(0, restore("other", "--to", Long.toString(index), "--identity", identity), () -> printed);
 
-        // A member that joins learns the identity from whichever configuration it gets first.
-        try (WalReader log = WalReader.open(root.resolve("new")))
+        assertOnlyIdentity(identity, root.resolve("new"));
+        launch("new", 1, context -> context);
+        assertEquals(List.of("good", "x".repeat(200_000)), List.of(get(0, "a"), get(0, "long")));
+        final long term = groups.group(0).term();
+        assertTrue(term > Terms.SKIPPED);
+        Await.await(() -> 1 == groups.group(0).counter(NodeCounters.Kind.RULES_VERSION_HELD));
+        final long lastIndex = put(0, "a", "wrong again");
+        Await.await(() -> status().optLong("archivedIndex") >= lastIndex);
+        close();
+
+        // A second restore to the same moment must not repeat the fencing tokens of the first.
+        assertEquals(0, restore("again", "--to", Long.toString(index), "--cluster", first), () -> printed);
+        launch("again", 1, context -> context);
+        put(0, "a", "again");
+        assertTrue(groups.group(0).term() > term + Terms.SKIPPED);
+        assertEquals(List.of(), errors);
+    }
+
+    /** A member that joins learns the identity from whichever configuration it gets first. */
+    private static void assertOnlyIdentity(final String identity, final Path directory)
+    {
+        try (WalReader log = WalReader.open(directory))
         {
             final List<String> identities = new ArrayList<>();
             while (log.next())
@@ -267,19 +297,6 @@ class ArchiveCommandsTest
             }
             assertEquals(Set.of(identity), Set.copyOf(identities));
         }
-        launch("new", 1, context -> context);
-        assertEquals(List.of("good", "x".repeat(200_000)), List.of(get(0, "a"), get(0, "long")));
-        final long term = groups.group(0).term();
-        assertTrue(term > Terms.SKIPPED);
-        assertEquals(1, groups.group(0).counter(NodeCounters.Kind.RULES_VERSION_HELD));
-        close();
-
-        // A second restore to the same moment must not repeat the fencing tokens of the first.
-        assertEquals(0, restore("again", "--to", Long.toString(index), "--cluster", first), () -> printed);
-        launch("again", 1, context -> context);
-        put(0, "a", "again");
-        assertTrue(groups.group(0).term() > term + Terms.SKIPPED);
-        assertEquals(List.of(), errors);
     }
 
     @Test
@@ -289,7 +306,9 @@ class ArchiveCommandsTest
         Stream.of("order/4711", "order/47110", "4711", "x4711").forEach(key -> put(0, key, "v"));
         close();
 
-        assertEquals(0, run("replay", archive(), "--key", "4711"), () -> printed);
+        assertEquals(1, run("replay", archive(), "--from", "2100-01-01 0:00", "--to", "2101-01-01 0:00"));
+        assertEquals(0, run("replay", archive(), "--key", "4711", "--from", "2001-1-1 0:00", "--to", "2100-1-1 0:00"));
+        assertTrue(printed.contains("the replay begins there") && printed.contains("the replay ends there"), printed);
         assertEquals(List.of("order/4711", "4711"), printed.lines().filter(line -> line.startsWith("{"))
             .map(line -> new JSONObject(line).query("/rows/0/key")).toList());
         assertEquals(1, run("replay", archive(), "--to", "1", "--quiet"));

@@ -175,6 +175,15 @@ class FirstWeekTest
         }
     }
 
+    @Test
+    void shouldCountALoneMemberThatHasHadNoClientYet()
+    {
+        try (UkehiNode node = launch(new KvStateMachine()))
+        {
+            assertTrue(Tool.run(0, "status", "--wait", "30", "-e", node.context().members()).contains("date: 1 of 1"));
+        }
+    }
+
     private static boolean isOwnAddress(final String host)
     {
         try (DatagramSocket socket = new DatagramSocket(new InetSocketAddress(host, 0)))

@@ -39,8 +39,8 @@ import picocli.CommandLine;
 class OutputTest
 {
     /** They print events, a script or what another program prints, or they are for other commands. */
-    private static final Set<String> WITHOUT_RESULT =
-        Set.of("ukehi", "node", "dev", "lock", "wal", "generate-completion", "help", "export", "bridge", "gateway");
+    private static final Set<String> WITHOUT_RESULT = Set.of(
+        "ukehi", "node", "dev", "lock", "wal", "generate-completion", "help", "export", "replay", "bridge", "gateway");
 
     @TempDir
     private Path directory;

@@ -61,13 +61,13 @@ class SpareVotersTest
     void shouldFailForAVoterThatIsGoneOrHasLostItsLog(final boolean hasHttp)
     {
         Stream.of(1, 2, 3).forEach(id -> start(id, hasHttp));
-        assertTrue(status(0, members, "--wait", "1m").contains("3 of 3 voters up to date: the cluster can lose 1"));
+        assertTrue(status(0, members, "--wait", "1m").contains("voters up to date: 3 of 3, so the cluster can lose 1"));
 
         // The endpoints leave out member 3, so all of them answer.
         final String others = members.substring(0, members.lastIndexOf(','));
         nodes[3].close();
         Await.await(() -> hasLeader(Kind.UP_TO_DATE_VOTERS, 2));
-        assertTrue(status(1, others, "--wait", "0").contains("2 of 3 voters up to date: the cluster can lose none"));
+        assertTrue(status(1, others, "--wait", "0").contains("2 of 3, so the cluster can lose none"));
         Await.await(() -> hasLeader(Kind.CUT_OFF_ID, 3));
         assertTrue(status(1, others).contains("3  is not heard by the leader"));
 

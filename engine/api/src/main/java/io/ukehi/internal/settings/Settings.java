@@ -219,7 +219,7 @@ public final class Settings
         {
             final String text = unreadable.get(setting);
             problems.add(start + (null == text ? setting.printer().apply(get(setting)) : "'" + text + "'") +
-                ": must be " + right);
+                ": must be " + right + (null == text ? "" : TypedText.adviceOnLocale(text)));
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.ukehi.internal.settings;
 
+import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /**
@@ -49,7 +50,16 @@ public final class TypedText
         {
             throw new IllegalArgumentException(text);
         }
+        // This throws for characters that no name of a file can have here.
+        Path.of(name);
         return name;
+    }
+
+    /** A remedy, if a text is no path only because of the JVM's locale; otherwise empty. */
+    static String adviceOnLocale(final String text)
+    {
+        return text.matches("\\p{ASCII}*") || System.getProperty("sun.jnu.encoding", "UTF-8").startsWith("UTF") ? "" :
+            ". This JVM's locale allows only some characters in the names of files: start it with LC_ALL=C.UTF-8";
     }
 
     /**

@@ -4,13 +4,16 @@ import io.aeron.Aeron;
 import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
+import io.ukehi.internal.os.Platform;
 import io.ukehi.internal.shm.DriverDirectory;
 import io.ukehi.internal.thread.HelperIdle;
+import java.io.File;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
+import org.agrona.IoUtil;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.AgentRunner;
@@ -74,7 +77,7 @@ final class EmbeddedDriver implements AutoCloseable
                 .threadingMode(isInvoked ? ThreadingMode.INVOKER : ThreadingMode.SHARED)
                 .errorHandler(new BrokenStreams(context))
                 .dirDeleteOnStart(true)
-                .dirDeleteOnShutdown(true);
+                .dirDeleteOnShutdown(Platform.CAN_DELETE_MAPPED_FILES);
             final QueuedDriver queued = arrangeThreads(context, isInvoked, sockets, threads);
             final GroupAccess access = null == ipcGroup ? null : new GroupAccess(context, ipcGroup);
             launched = MediaDriver.launch(context);
@@ -244,7 +247,10 @@ final class EmbeddedDriver implements AutoCloseable
     /** For a process that exits without {@link #close()}. Any thread. */
     void deleteDirectory()
     {
-        driver.context().deleteDirectory();
+        if (Platform.CAN_DELETE_MAPPED_FILES)
+        {
+            driver.context().deleteDirectory();
+        }
         CloseHelper.quietClose(directory);
     }
 
@@ -253,6 +259,14 @@ final class EmbeddedDriver implements AutoCloseable
     {
         isClosing = true;
         executor.wake();
-        CloseHelper.closeAll(driver, files, directory);
+        CloseHelper.closeAll(driver, files, this::deleteUnmappedFiles, directory);
+    }
+
+    private void deleteUnmappedFiles()
+    {
+        if (!Platform.CAN_DELETE_MAPPED_FILES)
+        {
+            IoUtil.delete(new File(directoryName()), true);
+        }
     }
 }

@@ -125,7 +125,7 @@ public record ClientEndpoint(int memberId, String channel, int streamId)
     private static ClientEndpoint of(final int memberId, final int streamGroup, final String where)
     {
         final int udpStreamId = GroupStreams.of(streamGroup, UDP_STREAM_ID);
-        if (IPC.equals(where))
+        if (IPC.equalsIgnoreCase(where))
         {
             return new ClientEndpoint(memberId, AERON_IPC, udpStreamId + memberId);
         }

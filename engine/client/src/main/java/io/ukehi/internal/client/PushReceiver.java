@@ -195,7 +195,7 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
                 // progress seldom ends a piece within an entry, and the number is exact even then.
                 final boolean isLastOfEntry = end - at < PushRecordDecoder.BLOCK_LENGTH ||
                     buffer.getLong(at + PushRecordDecoder.indexEncodingOffset(), LITTLE_ENDIAN) > record.index();
-                passTo(isLastOfEntry ? record.index() + 1 : record.index());
+                passTo(isLastOfEntry && isProgressWanted ? record.index() + 1 : record.index());
                 next = record.number() + 1;
                 deliver(buffer, messageOffset, messageLength);
             }

@@ -115,7 +115,8 @@ public record Archive(Path path, SortedMap<Integer, List<History>> groups, int g
         long term = 0;
         for (final String name : Files.isReadable(parent) ? directory.list("") : List.<String>of())
         {
-            if (History.IDENTITY.matcher(name).matches() && Files.isDirectory(parent.resolve(name)))
+            if (History.IDENTITY.matcher(name).matches() && Files.isDirectory(parent.resolve(name)) &&
+                Files.isReadable(parent.resolve(name)))
             {
                 term = Math.max(term, new History(directory, name).contents().newestTerm());
             }

@@ -135,6 +135,20 @@ public final class Moment
         return index;
     }
 
+    /** Whether this is a time with its day that comes before a cluster time. */
+    public boolean isBefore(final long timeNs)
+    {
+        return null != date && date.atTime(time).atZone(clock.getZone()).withLaterOffsetAtOverlap().toInstant()
+            .isBefore(Instant.EPOCH.plusNanos(timeNs));
+    }
+
+    /** Whether this is a time with its day that comes after a cluster time. */
+    public boolean isAfter(final long timeNs)
+    {
+        return null != date &&
+            date.atTime(time).atZone(clock.getZone()).toInstant().isAfter(Instant.EPOCH.plusNanos(timeNs));
+    }
+
     /** Whether this can mean several times from the beginning of a recording until now, even after its end. */
     boolean isAmbiguous(final long firstNs, final long lastNs)
     {

@@ -42,12 +42,16 @@ final class Verification
         return damage;
     }
 
-    /** Those that were there at first, even if they have vanished since. */
+    /** With the first and the last file of each run, even if those have vanished since. */
     private List<ArchiveFile> filesOf(final List<Run> runs) throws IOException
     {
         final TreeSet<ArchiveFile> files = new TreeSet<>(ArchiveFile.BY_FIRST.thenComparingInt(ArchiveFile::crc));
         files.addAll(history.logsOf(List.of(runs.getFirst().head().hour())));
         runs.forEach(run -> files.addAll(List.of(run.head(), run.end())));
+        if (files.size() < runs.stream().mapToInt(Run::fileCount).sum() && !isRetired(runs.getFirst().head()))
+        {
+            damage.add("files after " + history.pathOf(runs.getFirst().head()) + " have vanished meanwhile");
+        }
 
         return List.copyOf(files);
     }

@@ -83,6 +83,12 @@ public final class ReplayChecks implements EntryWatcher
             cause);
     }
 
+    /** Whether the state machine has a digest, without which the log has no checks. */
+    public boolean hasDigest()
+    {
+        return digester.hasDigest();
+    }
+
     /** The last check at which the state was the recorded one; 0 if there was none. */
     public long passedIndex()
     {

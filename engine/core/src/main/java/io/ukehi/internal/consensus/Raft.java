@@ -51,6 +51,7 @@ public final class Raft implements PeerHandler
     private final SnapshotDigests digests;
     private Consumer<Message> checks = message -> {};
     private boolean isStarted;
+    private boolean isReplacedForGood;
 
     /** Log, term and vote are recovered. Fencing tokens continue here where the log ends. */
     public Raft(
@@ -610,6 +611,17 @@ public final class Raft implements PeerHandler
     public boolean isReplaced()
     {
         return state.membership.isSelfReplaced();
+    }
+
+    /**
+     * As {@link #isReplaced()}, but only once the log has reached the leader's. A member that was added again first
+     * gets older configurations, which name its earlier log.
+     */
+    public boolean isReplacedForGood()
+    {
+        isReplacedForGood = isReplaced() &&
+            (isReplacedForGood || leaderCommitIndex() > 0 && state.log.lastIndex() >= leaderCommitIndex());
+        return isReplacedForGood;
     }
 
     /** Sets the parts that send snapshots as a leader and receive them as a follower. Before any other call. */

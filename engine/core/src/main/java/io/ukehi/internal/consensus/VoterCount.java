@@ -85,7 +85,9 @@ public final class VoterCount
             final Replicator replicator = id == state.nodeId ? null : replicators.of(id);
             if (null == replicator)
             {
-                count += id == state.nodeId && !state.log.isFull() ? 1 : 0;
+                // A lone member has no entry until its first client comes.
+                count += id == state.nodeId && !state.log.isFull() &&
+                    state.log.durableIndex() >= Math.min(neededIndex, state.log.lastIndex()) ? 1 : 0;
                 continue;
             }
             count += isUpToDate(replicator) ? 1 : 0;

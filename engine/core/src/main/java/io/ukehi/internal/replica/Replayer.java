@@ -16,6 +16,7 @@ import io.ukehi.internal.statemachine.CommandApplier;
 import io.ukehi.internal.statemachine.EntryHeader;
 import io.ukehi.statemachine.StateMachine;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.List;
 import org.agrona.DirectBuffer;
 
@@ -34,6 +35,8 @@ public final class Replayer implements AutoCloseable
     private final Lookahead ahead;
     private final CommandApplier applier;
     private final ReplayChecks checks;
+    /** Failures in the last entries, whose records a growing archive may still get. */
+    private final ArrayDeque<Failure> unrecorded = new ArrayDeque<>();
 
     /** @param onApplied is called after each entry. */
     public Replayer(final Recording.Start start, final StateMachine machine, final Runnable onApplied)
@@ -89,6 +92,7 @@ public final class Replayer implements AutoCloseable
             }
             final long endIndex = Math.min(toIndex, Math.min(feed.lastIndex(), applier.appliedIndex() + BATCH));
             ahead.cover(endIndex);
+            compareLateRecords();
             final Findings.Recorded next = ahead.findings.nextFailure();
             applier.apply(null == next ? endIndex : Math.min(endIndex, next.failure().index()), BATCH);
             decideFailure(next);
@@ -99,6 +103,19 @@ public final class Replayer implements AutoCloseable
     public long extend()
     {
         return feed.extend();
+    }
+
+    private void compareLateRecords()
+    {
+        for (Findings.Recorded late = ahead.findings.nextFailure();
+            null != late && late.failure().index() <= applier.appliedIndex(); late = ahead.findings.nextFailure())
+        {
+            if (!late.failure().equals(unrecorded.poll()))
+            {
+                throw ReplayChecks.departure("other calls have failed in entry " + late.failure().index(), null);
+            }
+            ahead.findings.onFailureFollowed();
+        }
     }
 
     /** A failure in the last entries may have no record yet. Nothing speaks against it then. */
@@ -118,6 +135,10 @@ public final class Replayer implements AutoCloseable
         {
             final Throwable thrown = applier.failedCalls().thrown().getCause();
             throw ReplayChecks.departure("entry " + index + " was applied, but now throws " + thrown, thrown);
+        }
+        else if (null != own)
+        {
+            unrecorded.add(own);
         }
         if (null != own)
         {

@@ -10,6 +10,7 @@ import io.ukehi.raft.Role;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -257,7 +258,7 @@ final class Scenario
     private String outcome(final int id)
     {
         final ReconfigurationOutcome outcome = cluster.node(id).lastOutcome();
-        return null == outcome ? "none" : outcome.name().toLowerCase().replace('_', '-');
+        return null == outcome ? "none" : outcome.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     private String members(final int id)
@@ -298,7 +299,7 @@ final class Scenario
             case "pause" -> node.pause(true);
             case "resume" -> node.pause(false);
             case "disk" -> disk(node.log(), words);
-            default -> node.hardState().fault(InMemoryHardState.Fault.valueOf(words[2].toUpperCase()));
+            default -> node.hardState().fault(InMemoryHardState.Fault.valueOf(words[2].toUpperCase(Locale.ROOT)));
         }
     }
 
@@ -383,7 +384,7 @@ final class Scenario
     private String role(final int id)
     {
         final SimulatedNode node = cluster.node(id);
-        return node.isUp() ? node.raft().role().name().toLowerCase().replace('_', '-') : "down";
+        return node.isUp() ? node.raft().role().name().toLowerCase(Locale.ROOT).replace('_', '-') : "down";
     }
 
     private List<SimulatedNode> upNodes(final String who)

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ukehi.log.StorageFullException;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -26,7 +27,9 @@ class FullTmpfsTest
 
     private static int run(final String... command) throws Exception
     {
-        return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start().waitFor();
+        // The shell gives an exit code even if the program is missing.
+        return new ProcessBuilder(Stream.concat(Stream.of("sh", "-c", "\"$@\"", "sh"), Stream.of(command)).toList())
+            .redirectError(ProcessBuilder.Redirect.DISCARD).start().waitFor();
     }
 
     @ParameterizedTest

@@ -18,9 +18,11 @@ public final class HttpToken
 
     /** A variable of a shell, of Windows or of a template, or the words of an example. */
     private static final Pattern PLACEHOLDER = Pattern.compile(
-        ".*(\\$\\{[A-Za-z_][^}]*}|\\$\\([A-Za-z_<][^)]*\\)|\\{\\{.+}}|<%.+%>|#\\{[A-Za-z_][^}]*}).*|" +
-        "\\$(env:)?([A-Z][A-Z0-9]*(_[A-Z0-9]+)*|[a-z][a-z0-9]*(_[a-z0-9]+)+)|%\\w+%|<[\\w .-]+>|__[A-Z_]+__|`.+`|" +
-        "(?i:.*(?<![a-z])(change|replace)[-_ ]?(me|this)(?![a-z]).*|your[-_ ].*(token|secret).*)");
+        ".*([$#]\\{[A-Za-z_][\\w.:?=+/ -]*}|\\$\\([A-Za-z_<][\\w./<| -]*\\)|\\{\\{.+}}|<%.+%>|\\[\\[[\\w. ]+]]|" +
+        "\\$(env:)?[A-Z]+(_[A-Z0-9]+)+|%[A-Z]+(_[A-Z0-9]+)+%).*|" +
+        "\\$(env:)?([A-Z][A-Z0-9]*|[a-z][a-z0-9]*(_[a-z0-9]+)+|\\w*([Tt]oken|[Ss]ecret)\\w*)|" +
+        "%\\w+%|![A-Z_]+!|<[\\w .-]+>|__[A-Z_]+__|`.+`|" +
+        "(?i:.*(?<![a-z])((change|replace)[-_ ]?(me|this|with)(?![a-z])|your[-_ ].*(token|secret)).*)");
 
     private HttpToken()
     {

@@ -337,7 +337,8 @@ public final class ClientService implements ClientHandler
             .upToDateVoters(voters.upToDate())
             .spareVoters(voters.spare())
             .cutOffId(voters.cutOffId())
-            .replaced((short)(raft.isReplaced() ? 1 : 0))
+            .replaced((short)(raft.isReplacedForGood() ? 1 : 0))
+            .awaitingVoters((short)(raft.isHeldByVoters() ? 1 : 0))
             .clusterTimeNs(Role.LEADER == raft.role() && log.lastIndex() > 0 ? raft.clusterTimeNs() : 0);
     }
 }

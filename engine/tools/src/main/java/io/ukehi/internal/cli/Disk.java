@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -68,7 +69,7 @@ final class Disk
             return Finding.warning(WHAT, place + " is memory: its content is lost when the machine restarts");
         }
         final double fsyncMs = medianFsyncNs(existing) / NS_PER_MS;
-        final String detail = String.format("%s: a write is durable after %.1f ms", place, fsyncMs);
+        final String detail = String.format(Locale.ROOT, "%s: a write is durable after %.1f ms", place, fsyncMs);
         if (REMOTE.contains(type))
         {
             return Finding.warning(WHAT, detail + ". It is on another machine: use a local disk");

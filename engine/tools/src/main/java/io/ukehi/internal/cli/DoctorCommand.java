@@ -2,7 +2,6 @@ package io.ukehi.internal.cli;
 
 import io.ukehi.internal.cli.common.Output;
 import io.ukehi.internal.os.Platform;
-import io.ukehi.internal.settings.SettingsFile;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.log.Durability;
 import io.ukehi.node.DriverMode;
@@ -41,10 +40,7 @@ final class DoctorCommand implements Callable<Integer>
         context.stateMachine(new KvStateMachine()).conclude();
         final List<Finding> findings = new ArrayList<>();
         findings.add(Finding.ok("settings", "member " + context.memberId() + " of " + context.members()));
-        if (null != config)
-        {
-            SettingsFile.read(config).repetitions().forEach(text -> findings.add(Finding.warning("settings", text)));
-        }
+        context.settingsWarnings().forEach(warning -> findings.add(Finding.warning("settings", warning)));
         Addresses.check(context, findings);
         Exposure.check(context, findings);
         final Path data = Path.of(context.dataDirectoryName());

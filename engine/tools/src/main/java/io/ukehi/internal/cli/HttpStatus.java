@@ -164,7 +164,7 @@ final class HttpStatus
             "lagEntries", member.lag().entries(), "catchUpSeconds", member.lag().seconds(),
             "stateDifferenceCount", checks.differenceCount(), "voterCount", quorum.voters(),
             "upToDateVoters", quorum.upToDate(), "spareVoters", quorum.spare(), "cutOffId", quorum.cutOffId(),
-            "replaced", quorum.isReplaced() ? 1 : 0);
+            "replaced", quorum.isReplaced() ? 1 : 0, "awaitingVoters", quorum.isWaiting() ? 1 : 0);
     }
 
     /** The member's state as it is printed: the word of the protocol, also for a state of a later version. */
@@ -216,7 +216,7 @@ final class HttpStatus
                 new MemberLag(values.optLong("lagEntries"), values.optLong("catchUpSeconds")),
                 new MemberQuorum(
                     values.optInt("voterCount"), values.optInt("upToDateVoters"), values.optInt("spareVoters"),
-                    values.optInt("cutOffId"), 1 == values.optInt("replaced")));
+                    values.optInt("cutOffId"), 1 == values.optInt("replaced"), 1 == values.optInt("awaitingVoters")));
         }
     }
 }

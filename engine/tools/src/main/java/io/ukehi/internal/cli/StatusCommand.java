@@ -55,19 +55,38 @@ final class StatusCommand extends ClusterCommand
     public Integer call() throws InterruptedException
     {
         final long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(null == waitSeconds ? 0 : waitSeconds);
-        try (StatusSource source = new StatusSource(cluster))
+        final List<StatusSource.Group> groups = awaitGood(deadlineNs);
+        for (final StatusSource.Group group : groups)
         {
-            List<StatusSource.Group> groups = source.read();
-            while (!isGood(groups) && System.nanoTime() - deadlineNs < 0)
+            print(group, groups.size() > 1, output);
+        }
+        if (null != waitSeconds && !isGood(groups))
+        {
+            System.err.println("ukehi: after " + waitSeconds + " s, not all members are there and up to date. If " +
+                "those above look well, name all members with -e");
+        }
+        return isGood(groups) ? 0 : 1;
+    }
+
+    private List<StatusSource.Group> awaitGood(final long deadlineNs) throws InterruptedException
+    {
+        while (true)
+        {
+            // Only a member can say how many groups there are, so a source that has found none is used once.
+            try (StatusSource source = new StatusSource(cluster))
             {
-                Thread.sleep(POLL_MS);
-                groups = source.read();
+                final boolean isLasting = source.hasFoundMember();
+                do
+                {
+                    final List<StatusSource.Group> groups = source.read();
+                    if (isLasting && isGood(groups) || System.nanoTime() - deadlineNs >= 0)
+                    {
+                        return groups;
+                    }
+                    Thread.sleep(POLL_MS);
+                }
+                while (isLasting);
             }
-            for (final StatusSource.Group group : groups)
-            {
-                print(group, groups.size() > 1, output);
-            }
-            return isGood(groups) ? 0 : 1;
         }
     }
 
@@ -92,7 +111,8 @@ final class StatusCommand extends ClusterCommand
         final long index = awaitedIndexes.computeIfAbsent(group.id(), id -> leader.commitIndex());
         return leader.quorum().upToDate() == leader.quorum().voters() && group.status().members().stream().allMatch(
             member -> member.leaderId() == leader.nodeId() && 0 == member.doubtfulTo() &&
-            member.appliedIndex() >= index && 0 == member.lag().entries());
+            !member.quorum().isWaiting() && member.appliedIndex() >= index && 0 == member.lag().entries()) &&
+            group.answers().stream().noneMatch(HttpStatus.Answer::isDiskFull);
     }
 
     private static MemberStatus leaderOf(final ClusterStatus status)
@@ -197,7 +217,7 @@ final class StatusCommand extends ClusterCommand
         final MemberQuorum quorum = null == leader ? MemberQuorum.NONE : leader.quorum();
         if (quorum.voters() > 0)
         {
-            System.out.printf("%d of %d voters up to date: the cluster can lose %s%n",
+            System.out.printf("voters up to date: %d of %d, so the cluster can lose %s%n",
                 quorum.upToDate(), quorum.voters(), 0 == quorum.spare() ? "none" : quorum.spare());
         }
         if (0 != quorum.cutOffId())

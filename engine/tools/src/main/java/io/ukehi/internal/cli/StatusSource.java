@@ -91,6 +91,12 @@ final class StatusSource implements AutoCloseable
         return HttpStatus.ask(context, cluster.local(), false, Math.min(timeoutNs, HTTP_WAIT_NS));
     }
 
+    /** Before the first read: whether any member has answered, so that the number of groups is known. */
+    boolean hasFoundMember()
+    {
+        return !isSilent;
+    }
+
     /** Asks all groups at the same time, because a silent member costs each the whole wait. */
     List<Group> read()
     {

@@ -54,6 +54,7 @@ class UkehiMetricsTest
             Instant.now().minus(Authority.CLOCK_SLACK), Instant.now().plus(Duration.ofDays(365)));
         final NodeContext context = new NodeContext().memberId(1).members(NodeContext.membersOnFreePorts(1))
             .dataDirectory(directory.resolve("data")).securityDirectoryName(files.toString())
+            .archiveDirectoryName(directory.resolve("archive").toString())
             .segmentLength(2 << 20).httpEndpoint("localhost").errorHandler(error -> {})
             .stateMachine((header, buffer, offset, length, reply) -> {})
             .commandListener((correlationId, outcome, index, token, reply, offset, length) ->

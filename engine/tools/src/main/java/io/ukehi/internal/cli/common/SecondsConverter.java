@@ -23,7 +23,7 @@ public final class SecondsConverter implements ITypeConverter<Integer>
     {
         try
         {
-            final long timeNs = TimeText.parse("", text.matches("[\\d.]+") ? text + "s" : text);
+            final long timeNs = TimeText.parse("", text.matches("\\d+") ? text + "s" : text);
             return timeNs < 0 ? -1 : Math.ceilDiv(timeNs, TimeUnit.SECONDS.toNanos(1));
         }
         catch (final IllegalArgumentException ignore)

@@ -98,7 +98,8 @@ record ArchivedState(
         });
 
         return null == command[0] ? null : "entry " + indexAndTime[0] + " of " +
-            Instant.EPOCH.plusNanos(indexAndTime[1]) + ", " + WalDumpCommand.preview(new UnsafeBuffer(command[0]));
+            Instant.EPOCH.plusNanos(indexAndTime[1]) + ", " + WalDumpCommand.preview(new UnsafeBuffer(command[0])) +
+            "\n  \"ukehi replay\" decodes it, with --from " + indexAndTime[0] + " --to " + indexAndTime[0];
     }
 
     private static void forEach(final Recording.Start start, final long toIndex, final Consumer<EntryCursor> visitor)

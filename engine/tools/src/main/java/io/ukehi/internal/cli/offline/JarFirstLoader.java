@@ -1,7 +1,10 @@
 package io.ukehi.internal.cli.offline;
 
+import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.util.Collections;
+import java.util.Enumeration;
 import java.util.List;
 
 /**
@@ -40,5 +43,14 @@ final class JarFirstLoader extends URLClassLoader
         final URL own = findResource(name);
 
         return null != own ? own : super.getResource(name);
+    }
+
+    @Override
+    public Enumeration<URL> getResources(final String name) throws IOException
+    {
+        final List<URL> all = Collections.list(findResources(name));
+        all.addAll(Collections.list(getParent().getResources(name)));
+
+        return Collections.enumeration(all);
     }
 }

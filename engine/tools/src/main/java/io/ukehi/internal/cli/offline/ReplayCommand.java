@@ -1,5 +1,9 @@
 package io.ukehi.internal.cli.offline;
 
+import io.ukehi.internal.archive.Moment;
+import io.ukehi.internal.archive.Recording;
+import io.ukehi.internal.archive.Timeline;
+import io.ukehi.internal.archive.Timelines;
 import io.ukehi.internal.cli.common.Output;
 import io.ukehi.internal.http.Json;
 import io.ukehi.internal.raft.DifferentStateException;
@@ -15,7 +19,11 @@ import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -88,6 +96,10 @@ public final class ReplayCommand implements Callable<Integer>
             throw new IllegalStateException("--table goes only with --to and --key, and --quiet not with --key");
         }
 
+        if (null == table)
+        {
+            clipRange();
+        }
         results = System.out;
         out = new PrintWriter(new OutputStreamWriter(results, StandardCharsets.UTF_8));
         // What the state machine prints must not get between the lines.
@@ -115,6 +127,34 @@ public final class ReplayCommand implements Callable<Integer>
         }
     }
 
+    /** People ask for "today" or "last week", which may reach beyond the archive's ends. A gap is still refused. */
+    private void clipRange()
+    {
+        final Moment first = null == from ? Moment.LATEST : Moment.parse(from, Clock.systemDefaultZone());
+        final Moment last = Moment.parse(to, Clock.systemDefaultZone());
+        if (!first.isTime() && !last.isTime())
+        {
+            return;
+        }
+        try (Timelines timelines = new Timelines(path, Objects.requireNonNullElse(group, Timelines.ONLY_GROUP)))
+        {
+            final List<Timeline> all = timelines.open();
+            final List<Recording> spans = 1 == all.size() ? all.getFirst().recordings() : List.of();
+            if (!spans.isEmpty() && first.isBefore(spans.getFirst().firstTimeNs()))
+            {
+                System.err.println("ukehi: nothing is recorded before " +
+                    Instant.EPOCH.plusNanos(spans.getFirst().firstTimeNs()) + ", so the replay begins there");
+                from = null;
+            }
+            if (!spans.isEmpty() && last.isAfter(spans.getLast().lastTimeNs()))
+            {
+                System.err.println("ukehi: nothing is recorded after " +
+                    Instant.EPOCH.plusNanos(spans.getLast().lastTimeNs()) + ", so the replay ends there");
+                to = "latest";
+            }
+        }
+    }
+
     private RuntimeException explained(final RuntimeException ex)
     {
         final boolean isOfMachine = ex instanceof DifferentStateException || ex instanceof StateMachineException ||
@@ -124,12 +164,9 @@ public final class ReplayCommand implements Callable<Integer>
             ex.getCause().printStackTrace();
         }
 
-        return !isOfMachine ? ex : new IllegalStateException(ex.getMessage() + adviceOnJar());
-    }
-
-    private String adviceOnJar()
-    {
-        return machine.isGiven() ? "" : ". If the cluster does not run the built-in store, add --jar";
+        return !isOfMachine ? ex : new IllegalStateException(
+            (machine.isGiven() ? "" : "if the cluster does not run the built-in store, add --jar. Otherwise, ") +
+            ex.getMessage());
     }
 
     private void run(final Replay replay, final StateMachine stateMachine)
@@ -149,7 +186,8 @@ public final class ReplayCommand implements Callable<Integer>
         out.flush();
 
         System.err.println("replayed up to entry " + index + ", state digest " + Output.hex(replay.stateDigest()) +
-            (0 == replay.checkedIndex() ? ". No check was compared" + adviceOnJar() :
+            (0 == replay.checkedIndex() ? ". No check was compared" +
+            (machine.isGiven() ? "" : ". If the cluster does not run the built-in store, add --jar") :
             ". The state is the recorded one up to entry " + replay.checkedIndex()) +
             (0 == replay.otherRepliesIndex() ? "" :
             ", but replies differ, first before entry " + replay.otherRepliesIndex()));

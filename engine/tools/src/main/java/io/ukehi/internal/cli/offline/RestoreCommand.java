@@ -70,7 +70,8 @@ public final class RestoreCommand implements Callable<Integer>
     {
         final ClusterRestore restore = prepare();
         final Map<Integer, Path> directories = directories(restore.configuration());
-        for (final Path wanted : directories.values())
+        // Operators try moments before they move the old data away.
+        for (final Path wanted : isDryRun ? List.<Path>of() : directories.values())
         {
             ClusterRestore.checkEmpty(wanted);
         }
