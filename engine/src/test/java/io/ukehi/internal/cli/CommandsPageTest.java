@@ -100,7 +100,8 @@ class CommandsPageTest
         }
         for (final String word : words)
         {
-            if ("--".equals(word))
+            // JMH reads all that follows, and its options have one dash.
+            if ("--".equals(word) || "jmh".equals(words[Math.min(1, words.length - 1)]) && word.matches("-\\w+"))
             {
                 return;
             }
