@@ -174,7 +174,7 @@ public final class HelperIdle implements IdleStrategy
         if (null != helper)
         {
             helper.close(WAKE_INTERVAL_MS, LockSupport::unpark);
-            // An interrupt ends that wait, but the caller is about to unmap memory that the helper may be using.
+            // With Agrona 2.4 an interrupt ends that wait, but the caller may now unmap the helper's memory.
             boolean isInterrupted = false;
             while (!helper.isClosed())
             {
