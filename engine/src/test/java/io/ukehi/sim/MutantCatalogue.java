@@ -230,6 +230,7 @@ final class MutantCatalogue
             "found.isHeld() || found.isTorn || marks.hasTrailers()", "found.isHeld()");
         add(50, "what a failed fsync left behind counts as durable", "internal/log/LogRecovery",
             "        newest.file().write(0, SegmentHeader.LENGTH);\n" +
+            "        newest.file().bypassMappingOnce();\n" +
             "        newest.file().write(from, newest.end - from);\n", "");
         add(49, "a prepared segment is taken for the newest", "internal/segment/SegmentFiles",
             "while (used > 0 && isUnused(used - 1))", "while (used > files.size() && isUnused(used - 1))");

@@ -24,7 +24,7 @@ final class PushMutants
             new Mutant("the numbers of messages are forgotten by a snapshot", 46, "internal/statemachine/Pushes",
                 "add(new PushStream(kind, id, last));", "add(new PushStream(kind, id, 0));"),
             new Mutant("a reader's revision skips the rest of a transaction", 29, "internal/client/PushReceiver",
-                "isLastOfEntry ? record.index() + 1 : record.index()", "record.index() + 1"),
+                "isLastOfEntry && isProgressWanted ? record.index() + 1 : record.index()", "record.index() + 1"),
             new Mutant("a reader's revision stays behind on quiet keys", 29, "internal/client/PushReceiver",
                 "passTo(record.index());", ""),
             new Mutant("a reader's position forgets its number", 29, "internal/client/PushReceiver",
