@@ -60,6 +60,13 @@ public final class SettingsFile
         }
     }
 
+    /** Returns a name as it is. Throws an {@link IllegalArgumentException} if no file can have it on this system. */
+    static String asPath(final String name)
+    {
+        Path.of(name);
+        return name;
+    }
+
     public Properties properties()
     {
         return properties;

@@ -1,6 +1,5 @@
 package io.ukehi.internal.settings;
 
-import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /**
@@ -50,9 +49,7 @@ public final class TypedText
         {
             throw new IllegalArgumentException(text);
         }
-        // This throws for characters that no name of a file can have here.
-        Path.of(name);
-        return name;
+        return SettingsFile.asPath(name);
     }
 
     /** A remedy, if a text is no path only because of the JVM's locale; otherwise empty. */
