@@ -108,7 +108,7 @@ class SettingsFileTest
     @Test
     void shouldNameTheLineOfAValueInAnotherEncoding() throws IOException
     {
-        Files.write(file, clean.getBytes(StandardCharsets.ISO_8859_1));
+        Files.write(file, clean.replace(DATA, "/daten-ü").getBytes(StandardCharsets.ISO_8859_1));
         final List<String> problems = problems();
         assertTrue(problems.get(0).startsWith(file + ", line 4: is not in UTF-8"), problems.toString());
     }
