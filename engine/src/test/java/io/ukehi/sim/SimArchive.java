@@ -144,7 +144,7 @@ final class SimArchive implements ArchiveDirectory
             bytes.putBytes((int)position, source, source.remaining());
         }
 
-        /** A rename moves whatever file has the name now. It may report a failure after it has happened. */
+        /** Renames the file that has the draft's name now. A rename may report a failure although it took effect. */
         @Override
         public void publish(final String target) throws IOException
         {

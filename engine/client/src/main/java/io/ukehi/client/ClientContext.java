@@ -676,7 +676,7 @@ public final class ClientContext
             termLength(), fragmentLimit(), isSecured() ? securityDirectoryName() : null);
     }
 
-    /** The client belongs to the member's cluster, whatever properties and the environment say for other clients. */
+    /** Points the client at the member's cluster, and overrides the properties and variables for other clients. */
     private void joinMember(final String ownFirst)
     {
         isOfMember = true;

@@ -111,7 +111,7 @@ final class IpcWatcher implements AutoCloseable
             }
             catch (final Throwable ex)
             {
-                // Whatever has failed, a later link may work, and the client must not wait for this one.
+                // A later link may work after any failure, so the client must not wait for this one.
                 problem = "its media driver does not answer: " + ex;
                 dropLink(false);
             }

@@ -48,7 +48,7 @@ public record Span(History history, List<ArchiveFile> bases, List<Run> runs)
         }
         catch (final StorageException ignore)
         {
-            // Whoever needs this file hears of its damage then. A reader that begins later can do without it.
+            // A reader that needs this file reports its damage. A reader that begins later does not need it.
             return new Recording(starts, null, runs.getFirst().head().timeNs(), end().last(), end().timeNs());
         }
     }

@@ -16,8 +16,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * An access to such a page raises SIGBUS if the disk is full or fails, or if the file has become shorter. The JVM then
  * skips the access, and throws an {@link InternalError} at some later time. If the access is part of a checksum, the
  * JVM crashes instead. So no other class sees the mapping. Frames are built and read in the process's own memory, and
- * only this class can meet such a fault. The comparison cannot tell whether a page has become dirty, so whoever writes
- * the same bytes again must {@link #bypassOnce() bypass} the mapping.
+ * only this class can meet such a fault. The comparison cannot tell whether a page has become dirty, so a caller that
+ * writes the same bytes again must {@link #bypassOnce() bypass} the mapping.
  * <p>
  * One thread at a time.
  */
