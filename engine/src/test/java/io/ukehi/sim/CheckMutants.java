@@ -89,6 +89,8 @@ final class CheckMutants
                 "isLastUndecided && ", "false && "),
             new Mutant("a failure counts before its record is committed", 101, "internal/checks/Failures",
                 "recorded.position() > raft.commitIndex()", "false"),
+            new Mutant("a call is skipped for a record that is not committed", 101, "internal/checks/Failures",
+                "return index - 1;", "return index;"),
             new Mutant("a member that catches up waits for no record", 101, "internal/checks/Checks",
                 "Math.min(failures.applyTo(), knownIndex())",
                 "Math.min(failures.applyTo(), raft.commitIndex() + 0 * knownIndex())"),

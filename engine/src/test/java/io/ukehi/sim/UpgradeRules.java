@@ -176,8 +176,8 @@ final class UpgradeRules
     void onSkipped(final long index, final int call)
     {
         observe();
-        check(isRecorded(index, call) || member.skips(index, call),
-            "a call is skipped only if the log or the operator says so", index);
+        check(isRecorded(index, call) && chronicle.failures.containsKey(index) || member.skips(index, call),
+            "a call is skipped only if a committed record or the operator says so", index);
     }
 
     void onDigest(final long digest)

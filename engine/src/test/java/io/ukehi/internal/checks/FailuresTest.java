@@ -83,6 +83,31 @@ class FailuresTest extends ThreeMembers
     }
 
     @Test
+    void shouldApplyACommandWhoseRecordOfFailureWasNeverCommitted()
+    {
+        begin(FailuresTest::faulty);
+        offer("pay");
+        while (null == one.replica.raft().findings().nextFailure())
+        {
+            run(1);
+        }
+        two.stop();
+        three.stop();
+        run(100);
+        one.isDeaf = true;
+        one.start(new Build());
+        run(100);
+        assertTrue(one.hasTakenPart);
+
+        two.start(new Build());
+        three.start(new Build());
+        run(15_000);
+        one.isDeaf = false;
+        run(2000);
+        assertAllHave(1);
+    }
+
+    @Test
     void shouldSkipAFailedCommandWhenACorrectedBuildCatchesUp()
     {
         begin(FailuresTest::faulty);

@@ -14,6 +14,7 @@ import io.ukehi.internal.statemachine.CommandApplier;
  * told that it has failed.
  * <pre>
  *   on this member    the log has                 the member
+ *   not applied yet   a failure                   waits until that is committed or truncated, and then applies
  *   calls failed      nothing yet                 waits, and asks for a check if that takes long
  *   calls failed      a failure of these calls    goes on when that is committed, and tells the caller
  *   calls failed      a finding on a later entry  stops, because a majority has applied them
@@ -75,6 +76,11 @@ final class Failures
     long applyTo()
     {
         final long index = nextIndex();
+        if (isNextUncommitted())
+        {
+            // A new leader may truncate the record, and a call that was skipped for it could not be made later.
+            return index - 1;
+        }
         announcedIndex = index > applier.failedCalls().changedIndex() && index > applier.appliedIndex() ?
             index : announcedIndex;
         return index;
@@ -83,9 +89,14 @@ final class Failures
     /** Whether the member cannot apply further entries before it hears from a leader. */
     boolean isWaiting()
     {
+        return isNextUncommitted() && nextIndex() - 1 <= applier.appliedIndex() ||
+            nextIndex() > applier.appliedIndex() && null != applier.undecidedFailure();
+    }
+
+    private boolean isNextUncommitted()
+    {
         final Findings.Recorded next = raft.findings().nextFailure();
-        return nextIndex() <= applier.appliedIndex() ?
-            next.position() > raft.commitIndex() : null != applier.undecidedFailure();
+        return null != next && next.position() > raft.commitIndex();
     }
 
     private long nextIndex()
