@@ -24,11 +24,12 @@ import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.aeron.Aeron;
 import io.ukehi.example.Manual;
 import io.ukehi.internal.events.ErrorPrinter;
-import io.ukehi.internal.events.EventHistory;
 import io.ukehi.internal.events.EventLine;
+import io.ukehi.internal.report.EventHistory;
 import io.ukehi.internal.settings.SettingsFile;
 import io.ukehi.kv.KvClient;
 import java.io.IOException;
+import java.lang.reflect.AccessibleObject;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -53,7 +54,7 @@ class ArchitectureTest
     /** Every package may use these. They use nothing but the JDK, Agrona and each other. */
     private static final List<String> BASICS = List.of(
         "internal.assertion", "internal.bounded", "internal.checksum", "internal.os", "internal.settings",
-        "internal.observe");
+        "internal.observe", "internal.protocol");
     private static final List<String> PARTS = List.of(
         "fencing", "log", "raft", "statemachine", "node", "client", "partition", "kv", "cli", "check", "codecs",
         "tap", "push", "once", "testkit", "bridge", "records", "internal.records", "table", "internal.table",
@@ -61,7 +62,8 @@ class ArchitectureTest
         "internal.snapshot", "internal.raft", "internal.consensus", "internal.statemachine", "internal.transport",
         "internal.replica", "internal.http", "internal.cli", "internal.client", "internal.security", "internal.service",
         "internal.tcp", "internal.connection", "internal.events", "internal.thread", "internal.shm",
-        "internal.inspect", "internal.checks", "internal.archive", "replay", "metrics", "typed");
+        "internal.inspect", "internal.checks", "internal.archive", "replay", "metrics", "typed", "internal.report",
+        "internal.bridge");
 
     /** Without threads, locks and randomness of their own. */
     private static final List<String> RULES_AND_STATE = List.of(
@@ -108,21 +110,23 @@ class ArchitectureTest
         "replay,                'log push statemachine internal', 'agrona'",
         "testkit,               'fencing log once raft statemachine internal codecs', 'agrona'",
         "internal.events,       '', 'agrona'",
+        "internal.report,       'internal.events', 'agrona'",
+        "internal.bridge,       '', ''",
         "internal.thread,       '', 'agrona'",
         "internal.shm,          'internal.thread', 'agrona'",
         "internal.tcp,          '', 'agrona'",
         "internal.security,     'statemachine internal.tcp', 'agrona tls'",
         "internal.connection,   'codecs.client', 'agrona'",
         "internal.aeron,        'statemachine internal.security internal.connection internal.tcp internal.events " +
-            "internal.thread internal.shm', 'agrona aeron'",
+            "internal.report internal.thread internal.shm', 'agrona aeron'",
         "internal.client,       'once push codecs.client codecs.entry internal.aeron internal.connection " +
-            "internal.shm internal.thread', 'agrona aeron'",
+            "internal.events internal.shm internal.thread', 'agrona aeron'",
         "client,                'once push raft codecs.client internal.client internal.aeron internal.thread', " +
             "'agrona aeron'",
         "tap,                   'client codecs.client internal.client push statemachine', 'agrona aeron'",
         "partition,             'client', 'agrona'",
         "internal.transport,    'statemachine internal.aeron internal.connection internal.raft " +
-            "internal.statemachine internal.thread internal.timing codecs', 'agrona aeron'",
+            "internal.statemachine internal.shm internal.thread internal.timing codecs', 'agrona aeron'",
         "internal.service,      'raft statemachine internal.connection internal.raft internal.consensus " +
             "internal.statemachine internal.checks internal.replica internal.transport internal.timing " +
             "codecs.client', 'agrona'",
@@ -137,7 +141,8 @@ class ArchitectureTest
         "internal.records,      '', 'agrona'",
         "records,               'internal.records', 'agrona'",
         "typed,                 'client once push raft records statemachine table testkit', 'agrona'",
-        "internal.cli.common,   'client kv partition internal.client internal.http internal.events', 'agrona picocli'",
+        "internal.cli.common,   'client kv partition internal.client internal.http internal.events internal.report', " +
+            "'agrona picocli'",
         "internal.cli.kv,       'client codecs.client kv once push raft statemachine tap internal.cli.common " +
             "internal.security internal.http', 'agrona picocli json'",
         "internal.cli.offline,  'fencing kv log replay statemachine internal', 'agrona picocli'",
@@ -228,6 +233,22 @@ class ArchitectureTest
         noClasses().that().resideOutsideOfPackages(packageOf("bridge"), packageOf("internal.cli.bridge"))
             .and().haveNameNotMatching(".*\\.BridgeCommand\\$GatewaySettings")
             .should().dependOnClassesThat().resideInAnyPackage("io.aeron.cluster..", "io.aeron.archive..")
+            .check(ENGINE);
+    }
+
+    /** These packages are the first to read when Aeron has a new version. */
+    @Test
+    void shouldUseTheInternalsOfAeronsDriverInFewPackages()
+    {
+        noClasses().that().resideInAPackage(packageOf("internal.aeron"))
+            .and().resideOutsideOfPackage(packageOf("internal.aeron.version"))
+            // It reflects on the JDK's sockets.
+            .and().haveSimpleNameNotEndingWith("UdpOffload")
+            .should().dependOnClassesThat().areAssignableTo(AccessibleObject.class)
+            .check(ENGINE);
+        noClasses().that()
+            .resideOutsideOfPackages(packageOf("internal.aeron.socket"), packageOf("internal.aeron.encryption"))
+            .should().dependOnClassesThat().resideInAPackage("io.aeron.driver.media")
             .check(ENGINE);
     }
 
@@ -352,7 +373,8 @@ class ArchitectureTest
         noClasses().that().resideOutsideOfPackages(
             packageOf("node"), packageOf("internal.cli"), packageOf("internal.security"), packageOf("internal.aeron"),
             packageOf("internal.http"), packageOf("internal.storage"), packageOf("internal.backup"),
-            packageOf("internal.shm"), packageOf("internal.os"), packageOf("internal.inspect"), packageOf("bridge"))
+            packageOf("internal.shm"), packageOf("internal.os"), packageOf("internal.inspect"), packageOf("bridge"),
+            packageOf("internal.bridge"))
             .and().haveNameNotMatching(".*\\.fencing\\.(FileFencingGuard|GuardFile).*")
             .and().doNotHaveFullyQualifiedName(SettingsFile.class.getName())
             .and().haveNameNotMatching(".*\\.archive\\.(FileArchive|Archive|Timelines|Pruning|Recording)(\\$.*)?")

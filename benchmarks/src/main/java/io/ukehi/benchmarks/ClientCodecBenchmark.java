@@ -4,7 +4,7 @@ import io.ukehi.codecs.client.CommandEncoder;
 import io.ukehi.codecs.client.CommandRecordEncoder;
 import io.ukehi.codecs.client.MessageHeaderEncoder;
 import io.ukehi.codecs.client.ReplyCode;
-import io.ukehi.internal.aeron.MessageSeal;
+import io.ukehi.internal.aeron.stream.MessageSeal;
 import io.ukehi.internal.transport.ClientAdapter;
 import io.ukehi.internal.transport.ClientMessageEncoder;
 import io.ukehi.internal.transport.ClientRequest;

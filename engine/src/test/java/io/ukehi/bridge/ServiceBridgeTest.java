@@ -8,7 +8,7 @@ import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.logbuffer.BufferClaim;
-import io.ukehi.internal.aeron.NamedDirectory;
+import io.ukehi.internal.aeron.driver.NamedDirectory;
 import io.ukehi.sim.SimApplication;
 import io.ukehi.sim.Simulate;
 import io.ukehi.statemachine.ForwardingStateMachine;

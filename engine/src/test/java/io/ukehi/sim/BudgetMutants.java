@@ -16,7 +16,7 @@ final class BudgetMutants
                 "config.room.take(termLength, config.terms.least()",
                 "true || config.room.take(termLength, config.terms.least()"),
             new Mutant("a member takes a client's stream without room in the budget", 72,
-                "internal/aeron/ClientStreams", "return null == obstacle ||", "return true ||"),
+                "internal/aeron/stream/ClientStreams", "return null == obstacle ||", "return true ||"),
             new Mutant("a client that has gone keeps its part of the budget", 72,
                 "internal/transport/ClientConnections", "        connection.outbox.close();\n", ""),
             new Mutant("a member goes by its own budget for kept replies", 73, "internal/statemachine/ReplyMemory",

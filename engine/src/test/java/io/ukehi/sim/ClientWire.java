@@ -17,7 +17,7 @@ import io.ukehi.codecs.client.ReplyDecoder;
 import io.ukehi.codecs.client.ReplyRecordDecoder;
 import io.ukehi.codecs.client.SubscribeDecoder;
 import io.ukehi.codecs.client.SubscribeEncoder;
-import io.ukehi.internal.aeron.MessageSeal;
+import io.ukehi.internal.aeron.stream.MessageSeal;
 import io.ukehi.internal.statemachine.SessionState;
 import java.util.Arrays;
 import org.agrona.BitUtil;

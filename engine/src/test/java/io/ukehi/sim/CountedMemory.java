@@ -1,6 +1,6 @@
 package io.ukehi.sim;
 
-import io.ukehi.internal.aeron.ClientStreams;
+import io.ukehi.internal.aeron.stream.ClientStreams;
 import io.ukehi.internal.bounded.BufferPool;
 import io.ukehi.internal.connection.StreamNeed;
 import io.ukehi.internal.connection.TermLengths;

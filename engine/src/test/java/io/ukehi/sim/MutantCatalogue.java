@@ -238,7 +238,7 @@ final class MutantCatalogue
 
     private static void messages()
     {
-        add(59, "a message's checksum is not looked at", "internal/aeron/MessageSeal",
+        add(59, "a message's checksum is not looked at", "internal/aeron/stream/MessageSeal",
             "return length >= MIN_LENGTH &&\n", "return length >= MIN_LENGTH ||\n");
         add(59, "a frame's checksum is not looked at", "internal/segment/EntryFrame",
             "if (crc(buffer, offset) != computeCrc(crc, buffer, offset, length))",

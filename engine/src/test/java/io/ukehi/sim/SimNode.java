@@ -2,7 +2,7 @@ package io.ukehi.sim;
 
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
-import io.ukehi.internal.aeron.DropReason;
+import io.ukehi.internal.aeron.stream.DropReason;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.consensus.RaftInvariants;

@@ -2,7 +2,7 @@ package io.ukehi.bridge;
 
 import io.aeron.cluster.ConsensusModule;
 import io.ukehi.client.ClientContext;
-import io.ukehi.internal.aeron.AeronVersions;
+import io.ukehi.internal.aeron.version.AeronVersions;
 import java.util.Objects;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.AgentTerminationException;

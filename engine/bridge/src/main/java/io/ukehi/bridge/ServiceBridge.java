@@ -3,7 +3,7 @@ package io.ukehi.bridge;
 import io.aeron.cluster.client.AeronCluster;
 import io.aeron.cluster.service.ClusteredService;
 import io.aeron.cluster.service.ClusteredServiceContainer;
-import io.ukehi.internal.aeron.AeronVersions;
+import io.ukehi.internal.aeron.version.AeronVersions;
 import io.ukehi.internal.statemachine.Pushes;
 import io.ukehi.raft.Role;
 import io.ukehi.statemachine.Callback;

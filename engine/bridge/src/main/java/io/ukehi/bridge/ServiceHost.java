@@ -12,7 +12,7 @@ import io.aeron.cluster.service.ClusteredService;
 import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
-import io.ukehi.internal.aeron.AeronInternals;
+import io.ukehi.internal.aeron.version.AeronInternals;
 import io.ukehi.internal.checksum.XxHash64;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Services;

@@ -1,8 +1,8 @@
 package io.ukehi.client;
 
 import io.aeron.Aeron;
-import io.ukehi.internal.aeron.AeronVersions;
-import io.ukehi.internal.aeron.GroupStreams;
+import io.ukehi.internal.aeron.stream.GroupStreams;
+import io.ukehi.internal.aeron.version.AeronVersions;
 import io.ukehi.internal.client.AeronClientPort;
 import io.ukehi.internal.client.AeronLink;
 import io.ukehi.internal.client.ClientEndpoint;

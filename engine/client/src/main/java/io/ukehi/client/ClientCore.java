@@ -16,7 +16,7 @@ import io.ukehi.codecs.client.SenderOpenedDecoder;
 import io.ukehi.codecs.client.SessionOpenedDecoder;
 import io.ukehi.codecs.client.StatusReplyDecoder;
 import io.ukehi.codecs.client.StreamDataDecoder;
-import io.ukehi.internal.aeron.GroupStreams;
+import io.ukehi.internal.aeron.stream.GroupStreams;
 import io.ukehi.internal.client.ClientTransport;
 import io.ukehi.internal.client.CommandHead;
 import io.ukehi.internal.client.Member;

@@ -3,7 +3,7 @@ package io.ukehi.client;
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.QueryReplyDecoder;
-import io.ukehi.internal.aeron.Envelope;
+import io.ukehi.internal.aeron.stream.Envelope;
 import io.ukehi.internal.client.ClientTransport;
 import io.ukehi.internal.client.Member;
 import io.ukehi.internal.client.Members;

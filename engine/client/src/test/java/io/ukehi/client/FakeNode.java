@@ -41,7 +41,7 @@ import io.ukehi.codecs.client.StatusRequestDecoder;
 import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.codecs.client.StreamDataEncoder;
 import io.ukehi.codecs.client.SubscribeDecoder;
-import io.ukehi.internal.aeron.MessageSeal;
+import io.ukehi.internal.aeron.stream.MessageSeal;
 import io.ukehi.internal.shm.DriverCounters;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;

@@ -2,8 +2,8 @@ package io.ukehi.node;
 
 import io.aeron.Aeron;
 import io.aeron.driver.status.SystemCounterDescriptor;
-import io.ukehi.internal.aeron.ClientStreams;
-import io.ukehi.internal.aeron.SharedDriver;
+import io.ukehi.internal.aeron.member.SharedDriver;
+import io.ukehi.internal.aeron.stream.ClientStreams;
 import io.ukehi.internal.bounded.BufferPool;
 import io.ukehi.internal.connection.StreamNeed;
 import io.ukehi.internal.http.Metrics;

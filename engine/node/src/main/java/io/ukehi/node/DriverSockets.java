@@ -1,7 +1,7 @@
 package io.ukehi.node;
 
 import io.aeron.driver.MediaDriver;
-import io.ukehi.internal.aeron.AeronVersions;
+import io.ukehi.internal.aeron.version.AeronVersions;
 
 /**
  * Makes a media driver read silent sockets less often. Each node does this with its own driver. An application can do
@@ -15,7 +15,7 @@ import io.ukehi.internal.aeron.AeronVersions;
  */
 public final class DriverSockets
 {
-    final io.ukehi.internal.aeron.DriverSockets sockets = new io.ukehi.internal.aeron.DriverSockets();
+    final io.ukehi.internal.aeron.socket.DriverSockets sockets = new io.ukehi.internal.aeron.socket.DriverSockets();
 
     /**
      * Sets up a driver's context before the driver is launched. If Aeron's own system properties supply the channel

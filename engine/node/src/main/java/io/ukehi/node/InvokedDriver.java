@@ -8,7 +8,7 @@ import org.agrona.concurrent.AgentInvoker;
  */
 public final class InvokedDriver
 {
-    private final io.ukehi.internal.aeron.DriverSockets driver;
+    private final io.ukehi.internal.aeron.socket.DriverSockets driver;
 
     /**
      * Wraps the invoker of a media driver.

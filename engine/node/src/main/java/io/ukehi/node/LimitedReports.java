@@ -1,6 +1,6 @@
 package io.ukehi.node;
 
-import io.ukehi.internal.events.ErrorLog;
+import io.ukehi.internal.report.ErrorLog;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.agrona.concurrent.NanoClock;

@@ -1,9 +1,9 @@
 package io.ukehi.node;
 
 import io.ukehi.internal.consensus.Raft;
-import io.ukehi.internal.events.ErrorLog;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.replica.AddressOverrides;
+import io.ukehi.internal.report.ErrorLog;
 import io.ukehi.internal.settings.NodeAddress;
 import io.ukehi.internal.transport.PeerEndpoint;
 import io.ukehi.raft.Role;

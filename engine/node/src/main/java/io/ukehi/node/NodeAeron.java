@@ -2,13 +2,13 @@ package io.ukehi.node;
 
 import io.aeron.Aeron;
 import io.aeron.logbuffer.FragmentHandler;
-import io.ukehi.internal.aeron.DriverSecurity;
 import io.ukehi.internal.aeron.DriverSettings;
-import io.ukehi.internal.aeron.FileDescriptors;
 import io.ukehi.internal.aeron.NetworkException;
-import io.ukehi.internal.aeron.NodeDriver;
-import io.ukehi.internal.events.ErrorLog;
+import io.ukehi.internal.aeron.driver.FileDescriptors;
+import io.ukehi.internal.aeron.encryption.DriverSecurity;
+import io.ukehi.internal.aeron.member.NodeDriver;
 import io.ukehi.internal.replica.Replica;
+import io.ukehi.internal.report.ErrorLog;
 import io.ukehi.internal.transport.AeronFrontendPort;
 import io.ukehi.internal.transport.AeronPeers;
 import io.ukehi.internal.transport.AeronPeersContext;

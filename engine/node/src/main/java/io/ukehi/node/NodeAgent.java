@@ -2,15 +2,15 @@ package io.ukehi.node;
 
 import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.internal.aeron.NetworkException;
-import io.ukehi.internal.aeron.NodeDriver;
+import io.ukehi.internal.aeron.member.NodeDriver;
 import io.ukehi.internal.checks.Checks;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.consensus.VoterCount;
-import io.ukehi.internal.events.ErrorLog;
 import io.ukehi.internal.raft.RaftListener;
 import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.replica.Replica;
+import io.ukehi.internal.report.ErrorLog;
 import io.ukehi.internal.service.ClientService;
 import io.ukehi.internal.thread.CompiledApart;
 import io.ukehi.internal.timing.LatencyHistogram;

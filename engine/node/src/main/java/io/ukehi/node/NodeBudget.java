@@ -1,7 +1,7 @@
 package io.ukehi.node;
 
-import io.ukehi.internal.aeron.ClientStreams;
 import io.ukehi.internal.aeron.SharedMemory;
+import io.ukehi.internal.aeron.stream.ClientStreams;
 import io.ukehi.internal.bounded.BufferPool;
 import io.ukehi.internal.connection.MessageSender;
 import io.ukehi.internal.connection.TermLengths;

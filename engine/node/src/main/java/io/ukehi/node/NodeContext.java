@@ -3,9 +3,9 @@ package io.ukehi.node;
 import static java.util.concurrent.TimeUnit.MICROSECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
-import io.ukehi.internal.aeron.AeronVersions;
-import io.ukehi.internal.aeron.GroupStreams;
 import io.ukehi.internal.aeron.SharedMemory;
+import io.ukehi.internal.aeron.stream.GroupStreams;
+import io.ukehi.internal.aeron.version.AeronVersions;
 import io.ukehi.internal.archive.ArchivePolicy;
 import io.ukehi.internal.events.ErrorPrinter;
 import io.ukehi.internal.http.HttpAddress;

@@ -1,11 +1,11 @@
 package io.ukehi.node;
 
-import io.ukehi.internal.events.ErrorLog;
 import io.ukehi.internal.events.ErrorPrinter;
-import io.ukehi.internal.events.EventHistory;
 import io.ukehi.internal.events.EventLine;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.RaftListener;
+import io.ukehi.internal.report.ErrorLog;
+import io.ukehi.internal.report.EventHistory;
 import io.ukehi.internal.settings.NodeAddress;
 import io.ukehi.raft.MemberState;
 import java.lang.System.Logger.Level;

@@ -1,10 +1,10 @@
 package io.ukehi.node;
 
-import io.ukehi.internal.aeron.DriverSecurity;
 import io.ukehi.internal.aeron.NetworkException;
-import io.ukehi.internal.aeron.OwnHost;
-import io.ukehi.internal.events.ErrorLog;
+import io.ukehi.internal.aeron.encryption.DriverSecurity;
+import io.ukehi.internal.aeron.member.OwnHost;
 import io.ukehi.internal.http.HttpAddress;
+import io.ukehi.internal.report.ErrorLog;
 import io.ukehi.internal.settings.NodeAddress;
 import java.net.InetSocketAddress;
 import org.agrona.concurrent.SystemNanoClock;

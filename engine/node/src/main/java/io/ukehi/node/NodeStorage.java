@@ -2,7 +2,6 @@ package io.ukehi.node;
 
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.consensus.RaftConfig;
-import io.ukehi.internal.events.ErrorLog;
 import io.ukehi.internal.log.AddressFile;
 import io.ukehi.internal.log.DoubtFile;
 import io.ukehi.internal.log.IdentityFile;
@@ -14,6 +13,7 @@ import io.ukehi.internal.replica.AddressOverrides;
 import io.ukehi.internal.replica.MemberDirectory;
 import io.ukehi.internal.replica.SessionGate;
 import io.ukehi.internal.replica.SnapshotStart;
+import io.ukehi.internal.report.ErrorLog;
 import io.ukehi.internal.settings.NodeAddress;
 import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.internal.snapshot.SnapshotException;

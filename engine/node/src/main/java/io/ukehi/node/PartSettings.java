@@ -2,7 +2,7 @@ package io.ukehi.node;
 
 import io.ukehi.fencing.FencingToken;
 import io.ukehi.internal.aeron.DriverSettings;
-import io.ukehi.internal.aeron.GroupStreams;
+import io.ukehi.internal.aeron.stream.GroupStreams;
 import io.ukehi.internal.checks.CheckPolicy;
 import io.ukehi.internal.checks.EntryRange;
 import io.ukehi.internal.consensus.RaftConfig;

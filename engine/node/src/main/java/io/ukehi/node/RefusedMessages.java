@@ -1,7 +1,7 @@
 package io.ukehi.node;
 
-import io.ukehi.internal.events.ErrorLog;
 import io.ukehi.internal.raft.RaftEvents;
+import io.ukehi.internal.report.ErrorLog;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;

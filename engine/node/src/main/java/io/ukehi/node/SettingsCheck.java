@@ -25,8 +25,8 @@ import static io.ukehi.node.NodeContext.SNAPSHOT_LAG_ENTRIES;
 import static io.ukehi.node.NodeContext.SNAPSHOT_TAIL_ENTRIES;
 
 import io.aeron.CommonContext;
-import io.ukehi.internal.aeron.DriverSecurity;
-import io.ukehi.internal.aeron.GroupAccess;
+import io.ukehi.internal.aeron.driver.GroupAccess;
+import io.ukehi.internal.aeron.encryption.DriverSecurity;
 import io.ukehi.internal.checks.EntryRange;
 import io.ukehi.internal.http.HttpAddress;
 import io.ukehi.internal.http.HttpToken;

@@ -1,13 +1,13 @@
 package io.ukehi.node;
 
-import io.ukehi.internal.aeron.DriverSecurity;
 import io.ukehi.internal.aeron.NetworkException;
-import io.ukehi.internal.aeron.SharedDriver;
-import io.ukehi.internal.events.ErrorLog;
+import io.ukehi.internal.aeron.encryption.DriverSecurity;
+import io.ukehi.internal.aeron.member.SharedDriver;
 import io.ukehi.internal.http.HttpEndpoint;
 import io.ukehi.internal.http.ServedGroups;
 import io.ukehi.internal.http.ServedMember;
 import io.ukehi.internal.log.IdentityFile;
+import io.ukehi.internal.report.ErrorLog;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.internal.thread.NodeThread;
 import io.ukehi.log.StorageException;

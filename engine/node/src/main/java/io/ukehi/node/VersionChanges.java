@@ -2,8 +2,8 @@ package io.ukehi.node;
 
 import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.internal.consensus.Raft;
-import io.ukehi.internal.events.VersionText;
 import io.ukehi.internal.raft.Refusal;
+import io.ukehi.internal.report.VersionText;
 import io.ukehi.raft.Role;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;

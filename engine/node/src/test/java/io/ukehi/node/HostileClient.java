@@ -20,7 +20,7 @@ import io.ukehi.codecs.client.OpenSessionEncoder;
 import io.ukehi.codecs.client.SessionOpenedDecoder;
 import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.SubscribeEncoder;
-import io.ukehi.internal.aeron.MessageSeal;
+import io.ukehi.internal.aeron.stream.MessageSeal;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.internal.transport.ClientFrontendConfig;
 import java.util.ArrayList;

@@ -21,7 +21,7 @@ import io.ukehi.codecs.client.MessageHeaderEncoder;
 import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StatusRequestEncoder;
 import io.ukehi.codecs.client.SubscribeEncoder;
-import io.ukehi.internal.aeron.MessageSeal;
+import io.ukehi.internal.aeron.stream.MessageSeal;
 import io.ukehi.internal.raft.AckKind;
 import io.ukehi.internal.raft.VoteKind;
 import io.ukehi.internal.transport.PeerLink;

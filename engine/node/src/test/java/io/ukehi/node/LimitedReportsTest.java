@@ -2,7 +2,7 @@ package io.ukehi.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.ukehi.internal.events.ErrorLog;
+import io.ukehi.internal.report.ErrorLog;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

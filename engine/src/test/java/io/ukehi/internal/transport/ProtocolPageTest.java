@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.Repository;
 import io.ukehi.example.Manual;
-import io.ukehi.internal.aeron.DropReason;
-import io.ukehi.internal.aeron.Envelope;
+import io.ukehi.internal.aeron.stream.DropReason;
+import io.ukehi.internal.aeron.stream.Envelope;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

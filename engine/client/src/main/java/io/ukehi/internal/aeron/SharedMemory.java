@@ -30,7 +30,7 @@ public final class SharedMemory
     }
 
     /** Makes the driver's file of counters as long as the node's clients need, unless Aeron's own property is set. */
-    static MediaDriver.Context limit(final MediaDriver.Context driver, final int sessionLimit)
+    public static MediaDriver.Context limit(final MediaDriver.Context driver, final int sessionLimit)
     {
         if (null != System.getProperty(Configuration.COUNTERS_VALUES_BUFFER_LENGTH_PROP_NAME))
         {
@@ -75,7 +75,7 @@ public final class SharedMemory
      * @param lengthPerPeer as {@link #neededLength}.
      * @return to be closed after the driver; null if the directory belongs to the application.
      */
-    static DriverDirectory take(
+    public static DriverDirectory take(
         final DriverSettings settings, final String name, final long lengthPerPeer, final ErrorHandler errors)
     {
         final long neededLength = neededLength(settings, lengthPerPeer);

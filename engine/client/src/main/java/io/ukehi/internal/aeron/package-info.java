@@ -1,2 +1,2 @@
-/** How nodes and clients use Aeron: the media driver, its sleep and sockets, and the start of each message. */
+/** What the packages below share: the settings of a media driver, its need of memory, and its failure. */
 package io.ukehi.internal.aeron;

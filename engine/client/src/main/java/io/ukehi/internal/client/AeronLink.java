@@ -2,10 +2,10 @@ package io.ukehi.internal.client;
 
 import io.aeron.Aeron;
 import io.aeron.exceptions.TimeoutException;
-import io.ukehi.internal.aeron.ClientDriver;
-import io.ukehi.internal.aeron.DriverFiles;
-import io.ukehi.internal.aeron.DriverSecurity;
-import io.ukehi.internal.aeron.NamedDirectory;
+import io.ukehi.internal.aeron.driver.ClientDriver;
+import io.ukehi.internal.aeron.driver.DriverFiles;
+import io.ukehi.internal.aeron.driver.NamedDirectory;
+import io.ukehi.internal.aeron.encryption.DriverSecurity;
 import io.ukehi.internal.shm.Doorbell;
 import io.ukehi.internal.shm.DriverCounters;
 import io.ukehi.internal.shm.Ringer;

@@ -2,7 +2,7 @@ package io.ukehi.internal.client;
 
 import io.aeron.ChannelUri;
 import io.aeron.CommonContext;
-import io.ukehi.internal.aeron.GroupStreams;
+import io.ukehi.internal.aeron.stream.GroupStreams;
 import io.ukehi.internal.settings.NodeAddress;
 import java.util.ArrayList;
 import java.util.List;

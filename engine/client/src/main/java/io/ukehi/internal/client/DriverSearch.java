@@ -1,8 +1,8 @@
 package io.ukehi.internal.client;
 
 import io.aeron.CommonContext;
-import io.ukehi.internal.aeron.DriverFiles;
-import io.ukehi.internal.aeron.NamedDirectory;
+import io.ukehi.internal.aeron.driver.DriverFiles;
+import io.ukehi.internal.aeron.driver.NamedDirectory;
 import io.ukehi.internal.shm.DriverCounters;
 import io.ukehi.internal.shm.MemberDriver;
 import java.util.List;

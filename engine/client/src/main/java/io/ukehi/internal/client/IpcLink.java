@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.aeron.Aeron;
 import io.aeron.Counter;
-import io.ukehi.internal.aeron.AsyncPublication;
-import io.ukehi.internal.aeron.DriverFiles;
+import io.ukehi.internal.aeron.driver.DriverFiles;
+import io.ukehi.internal.aeron.stream.AsyncPublication;
 import io.ukehi.internal.connection.FragmentReceiver;
 import io.ukehi.internal.connection.Outlet;
 import io.ukehi.internal.shm.Bell;

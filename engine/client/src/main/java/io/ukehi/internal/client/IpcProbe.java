@@ -1,6 +1,6 @@
 package io.ukehi.internal.client;
 
-import io.ukehi.internal.aeron.AsyncPublication;
+import io.ukehi.internal.aeron.stream.AsyncPublication;
 import io.ukehi.internal.connection.TermLengths;
 import java.util.concurrent.TimeUnit;
 

@@ -1,6 +1,6 @@
 package io.ukehi.internal.client;
 
-import io.ukehi.internal.aeron.NamedDirectory;
+import io.ukehi.internal.aeron.driver.NamedDirectory;
 import io.ukehi.internal.connection.FragmentReceiver;
 import io.ukehi.internal.shm.MemberDriver;
 import java.time.Duration;

@@ -17,7 +17,7 @@ import io.ukehi.codecs.client.QueryEncoder;
 import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StatusRequestEncoder;
 import io.ukehi.codecs.client.SubscribeEncoder;
-import io.ukehi.internal.aeron.MessageSeal;
+import io.ukehi.internal.aeron.stream.MessageSeal;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 

@@ -1,2 +1,2 @@
-/** Counts, keeps and prints errors and events for an operator. */
+/** Prints errors and events for an operator, one line each. */
 package io.ukehi.internal.events;

@@ -15,7 +15,7 @@ import io.ukehi.codecs.client.ReplyRecordEncoder;
 import io.ukehi.codecs.client.SessionOpenedDecoder;
 import io.ukehi.codecs.client.StatusReplyDecoder;
 import io.ukehi.codecs.client.StreamDataDecoder;
-import io.ukehi.internal.aeron.MessageSeal;
+import io.ukehi.internal.aeron.stream.MessageSeal;
 import java.nio.ByteOrder;
 import java.util.Random;
 import org.agrona.BitUtil;

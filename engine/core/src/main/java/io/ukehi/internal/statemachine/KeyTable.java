@@ -1,6 +1,5 @@
 package io.ukehi.internal.statemachine;
 
-import io.ukehi.internal.checksum.SipHash;
 import io.ukehi.internal.os.NativeBlocks;
 import java.util.Arrays;
 import java.util.SplittableRandom;

@@ -1,10 +1,9 @@
 package io.ukehi.internal.transport;
 
 import io.aeron.Aeron;
-import io.ukehi.internal.aeron.AsyncPublication;
-import io.ukehi.internal.aeron.Caller;
-import io.ukehi.internal.aeron.ClientRinger;
-import io.ukehi.internal.aeron.DriverSecurity;
+import io.ukehi.internal.aeron.encryption.Caller;
+import io.ukehi.internal.aeron.encryption.DriverSecurity;
+import io.ukehi.internal.aeron.stream.AsyncPublication;
 import io.ukehi.internal.connection.FragmentReceiver;
 import io.ukehi.internal.connection.Outlet;
 import org.agrona.CloseHelper;

@@ -3,7 +3,7 @@ package io.ukehi.internal.transport;
 import io.aeron.ChannelUri;
 import io.aeron.ChannelUriStringBuilder;
 import io.aeron.CommonContext;
-import io.ukehi.internal.aeron.GroupStreams;
+import io.ukehi.internal.aeron.stream.GroupStreams;
 import java.util.Locale;
 import org.agrona.BitUtil;
 

@@ -1,8 +1,8 @@
 package io.ukehi.internal.transport;
 
 import io.ukehi.codecs.client.ConnectCode;
-import io.ukehi.internal.aeron.Caller;
-import io.ukehi.internal.aeron.DropReason;
+import io.ukehi.internal.aeron.encryption.Caller;
+import io.ukehi.internal.aeron.stream.DropReason;
 import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.bounded.BufferPool;
 import io.ukehi.internal.connection.GrowingOutlet;

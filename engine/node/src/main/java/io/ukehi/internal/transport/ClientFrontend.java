@@ -8,7 +8,7 @@ import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.codecs.client.SenderCode;
 import io.ukehi.codecs.client.StreamCode;
-import io.ukehi.internal.aeron.DriverSecurity;
+import io.ukehi.internal.aeron.encryption.DriverSecurity;
 import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.connection.MessageAssembler;
 import io.ukehi.internal.connection.Outlet;

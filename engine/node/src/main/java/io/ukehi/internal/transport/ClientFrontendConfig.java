@@ -1,7 +1,7 @@
 package io.ukehi.internal.transport;
 
-import io.ukehi.internal.aeron.Envelope;
-import io.ukehi.internal.aeron.GroupStreams;
+import io.ukehi.internal.aeron.stream.Envelope;
+import io.ukehi.internal.aeron.stream.GroupStreams;
 import io.ukehi.internal.bounded.BufferPool;
 import io.ukehi.internal.connection.TermLengths;
 import org.agrona.BitUtil;

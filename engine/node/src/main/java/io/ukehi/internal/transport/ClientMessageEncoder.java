@@ -20,7 +20,7 @@ import io.ukehi.codecs.client.SessionOpenedEncoder;
 import io.ukehi.codecs.client.StatusReplyEncoder;
 import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.codecs.client.StreamDataEncoder;
-import io.ukehi.internal.aeron.MessageSeal;
+import io.ukehi.internal.aeron.stream.MessageSeal;
 import io.ukehi.internal.statemachine.SessionState;
 import java.util.function.Consumer;
 import org.agrona.BitUtil;

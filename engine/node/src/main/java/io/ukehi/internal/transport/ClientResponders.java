@@ -1,7 +1,7 @@
 package io.ukehi.internal.transport;
 
 import io.ukehi.codecs.client.ConnectCode;
-import io.ukehi.internal.aeron.DropReason;
+import io.ukehi.internal.aeron.stream.DropReason;
 import io.ukehi.internal.connection.Outlet;
 import io.ukehi.internal.connection.StreamNeed;
 

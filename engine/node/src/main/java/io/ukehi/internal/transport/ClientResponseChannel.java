@@ -2,8 +2,8 @@ package io.ukehi.internal.transport;
 
 import io.aeron.ChannelUri;
 import io.aeron.CommonContext;
-import io.ukehi.internal.aeron.Caller;
-import io.ukehi.internal.aeron.GroupStreams;
+import io.ukehi.internal.aeron.encryption.Caller;
+import io.ukehi.internal.aeron.stream.GroupStreams;
 import java.util.Set;
 import java.util.regex.Pattern;
 

@@ -1,6 +1,6 @@
 package io.ukehi.internal.transport;
 
-import io.ukehi.internal.aeron.DropReason;
+import io.ukehi.internal.aeron.stream.DropReason;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /** How many messages were dropped since the start, by reason. Only one thread may count. */

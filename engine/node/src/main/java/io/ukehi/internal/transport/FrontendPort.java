@@ -1,6 +1,6 @@
 package io.ukehi.internal.transport;
 
-import io.ukehi.internal.aeron.Caller;
+import io.ukehi.internal.aeron.encryption.Caller;
 import io.ukehi.internal.connection.FragmentReceiver;
 import io.ukehi.internal.connection.Outlet;
 

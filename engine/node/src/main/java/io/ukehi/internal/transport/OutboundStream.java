@@ -2,7 +2,7 @@ package io.ukehi.internal.transport;
 
 import io.aeron.Aeron;
 import io.aeron.exceptions.AeronException;
-import io.ukehi.internal.aeron.AsyncPublication;
+import io.ukehi.internal.aeron.stream.AsyncPublication;
 import io.ukehi.internal.connection.Outlet;
 import io.ukehi.internal.connection.TermLengths;
 import org.agrona.CloseHelper;

@@ -22,7 +22,7 @@ import io.ukehi.codecs.peer.TimeoutNowEncoder;
 import io.ukehi.codecs.peer.VoteKind;
 import io.ukehi.codecs.peer.VoteReplyEncoder;
 import io.ukehi.codecs.peer.VoteRequestEncoder;
-import io.ukehi.internal.aeron.MessageSeal;
+import io.ukehi.internal.aeron.stream.MessageSeal;
 import io.ukehi.internal.raft.Introduction;
 import io.ukehi.internal.raft.Message;
 import io.ukehi.internal.raft.PeerSender;

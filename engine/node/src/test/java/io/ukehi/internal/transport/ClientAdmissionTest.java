@@ -5,7 +5,7 @@ import static io.ukehi.internal.transport.ClientFrontendHarness.SESSION_TIMEOUT_
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.internal.aeron.DropReason;
+import io.ukehi.internal.aeron.stream.DropReason;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

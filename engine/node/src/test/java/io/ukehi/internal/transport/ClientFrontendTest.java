@@ -15,7 +15,7 @@ import io.ukehi.codecs.client.ConnectCode;
 import io.ukehi.codecs.client.MessageHeaderEncoder;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
-import io.ukehi.internal.aeron.DropReason;
+import io.ukehi.internal.aeron.stream.DropReason;
 import io.ukehi.internal.assertion.Invariant;
 import java.util.Arrays;
 import java.util.List;

@@ -14,7 +14,7 @@ import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.codecs.client.ReplyDecoder;
 import io.ukehi.codecs.client.ReplyRecordDecoder;
 import io.ukehi.codecs.client.StatusReplyDecoder;
-import io.ukehi.internal.aeron.MessageSeal;
+import io.ukehi.internal.aeron.stream.MessageSeal;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;

@@ -21,7 +21,7 @@ import io.ukehi.codecs.client.ReplyDecoder;
 import io.ukehi.codecs.client.ReplyRecordDecoder;
 import io.ukehi.codecs.client.SessionOpenedDecoder;
 import io.ukehi.codecs.client.StatusReplyDecoder;
-import io.ukehi.internal.aeron.MessageSeal;
+import io.ukehi.internal.aeron.stream.MessageSeal;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.BitUtil;

@@ -31,7 +31,7 @@ import io.ukehi.codecs.peer.RepairRequestDecoder;
 import io.ukehi.codecs.peer.TimeoutNowDecoder;
 import io.ukehi.codecs.peer.VoteReplyDecoder;
 import io.ukehi.codecs.peer.VoteRequestDecoder;
-import io.ukehi.internal.aeron.DropReason;
+import io.ukehi.internal.aeron.stream.DropReason;
 import io.ukehi.internal.raft.AckKind;
 import io.ukehi.internal.raft.Message;
 import io.ukehi.internal.raft.PeerHandler;

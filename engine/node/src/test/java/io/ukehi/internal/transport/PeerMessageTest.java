@@ -12,8 +12,8 @@ import static io.ukehi.internal.transport.PeerMessageSamples.hasFrames;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ukehi.codecs.peer.MessageHeaderDecoder;
-import io.ukehi.internal.aeron.DropReason;
-import io.ukehi.internal.aeron.MessageSeal;
+import io.ukehi.internal.aeron.stream.DropReason;
+import io.ukehi.internal.aeron.stream.MessageSeal;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Random;

@@ -18,7 +18,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.internal.aeron.MessageSeal;
+import io.ukehi.internal.aeron.stream.MessageSeal;
 import io.ukehi.internal.raft.AckKind;
 import io.ukehi.internal.raft.VoteKind;
 import java.util.HexFormat;

@@ -7,7 +7,7 @@ import static io.ukehi.internal.transport.PeerMessageSamples.TEMPLATES;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ukehi.codecs.peer.IntroductionDecoder;
-import io.ukehi.internal.aeron.DropReason;
+import io.ukehi.internal.aeron.stream.DropReason;
 import io.ukehi.internal.raft.ClusterVersion;
 import io.ukehi.internal.raft.Introduction;
 import java.util.Arrays;

@@ -4,7 +4,7 @@ import io.aeron.cluster.ConsensusModule;
 import io.ukehi.bridge.ClusterGateway;
 import io.ukehi.bridge.ClusterImport;
 import io.ukehi.client.ClientContext;
-import io.ukehi.internal.aeron.AeronVersions;
+import io.ukehi.internal.aeron.version.AeronVersions;
 import io.ukehi.internal.cli.common.ClusterOptions;
 import io.ukehi.internal.cli.common.Output;
 import io.ukehi.internal.cli.common.StopSignal;

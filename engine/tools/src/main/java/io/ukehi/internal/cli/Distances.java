@@ -1,6 +1,6 @@
 package io.ukehi.internal.cli;
 
-import io.ukehi.internal.aeron.StreamWindow;
+import io.ukehi.internal.aeron.socket.StreamWindow;
 import io.ukehi.node.MemberAddress;
 import io.ukehi.node.NodeContext;
 import java.io.IOException;

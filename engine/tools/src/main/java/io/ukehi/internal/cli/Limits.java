@@ -1,7 +1,7 @@
 package io.ukehi.internal.cli;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import io.ukehi.internal.aeron.NamedDirectory;
+import io.ukehi.internal.aeron.driver.NamedDirectory;
 import io.ukehi.internal.shm.DriverDirectory;
 import io.ukehi.node.NodeContext;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.ukehi.internal.cli;
 
-import io.ukehi.internal.aeron.AeronVersions;
+import io.ukehi.internal.aeron.version.AeronVersions;
 import io.ukehi.internal.cli.common.Arguments;
 import io.ukehi.internal.cli.common.ClusterCommand;
 import io.ukehi.internal.cli.common.ClusterOptions;

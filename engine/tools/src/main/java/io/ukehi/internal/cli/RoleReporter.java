@@ -1,7 +1,7 @@
 package io.ukehi.internal.cli;
 
 import io.ukehi.internal.events.EventLine;
-import io.ukehi.internal.events.VersionText;
+import io.ukehi.internal.report.VersionText;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.NodeCounters;
 import io.ukehi.node.NodeListener;

@@ -11,7 +11,7 @@ import io.ukehi.client.MemberVersions;
 import io.ukehi.internal.cli.common.ClusterCommand;
 import io.ukehi.internal.cli.common.Output;
 import io.ukehi.internal.cli.common.SecondsConverter;
-import io.ukehi.internal.events.VersionText;
+import io.ukehi.internal.report.VersionText;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -6,7 +6,7 @@ import io.aeron.exceptions.AeronException;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
-import io.ukehi.internal.aeron.ClusterDirectories;
+import io.ukehi.internal.bridge.ClusterDirectories;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

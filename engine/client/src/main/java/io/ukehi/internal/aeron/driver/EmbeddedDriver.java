@@ -1,0 +1,280 @@
+package io.ukehi.internal.aeron.driver;
+
+import io.aeron.Aeron;
+import io.aeron.driver.Configuration;
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.ThreadingMode;
+import io.ukehi.internal.aeron.DriverSettings;
+import io.ukehi.internal.aeron.NetworkException;
+import io.ukehi.internal.aeron.SharedMemory;
+import io.ukehi.internal.aeron.socket.DriverSockets;
+import io.ukehi.internal.aeron.stream.BrokenStreams;
+import io.ukehi.internal.aeron.version.AeronInternals;
+import io.ukehi.internal.aeron.version.AeronPart;
+import io.ukehi.internal.aeron.version.AeronVersions;
+import io.ukehi.internal.os.Platform;
+import io.ukehi.internal.shm.DriverDirectory;
+import io.ukehi.internal.thread.HelperIdle;
+import java.io.File;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.agrona.CloseHelper;
+import org.agrona.ErrorHandler;
+import org.agrona.IoUtil;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.AgentInvoker;
+import org.agrona.concurrent.AgentRunner;
+import org.agrona.concurrent.BackoffIdleStrategy;
+import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.SystemEpochClock;
+
+/**
+ * A media driver in this process, for a node, for several groups or for a client. Either its owner invokes it, and may
+ * sleep in between, or it has Aeron's own thread.
+ * <p>
+ * The driver resolves names and opens channels on a second thread, the executor. The executor of an invoked driver
+ * sleeps until the driver has handled clients' commands, since most of them leave tasks for it. From Aeron 1.52 on,
+ * {@link QueuedDriver} provides that thread.
+ */
+public final class EmbeddedDriver implements AutoCloseable
+{
+    /**
+     * Timeout between driver and node in one process. When a machine is suspended, both stop, and neither must assume
+     * afterwards that the other has failed.
+     */
+    private static final long LIVENESS_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
+    private static final long SLACK_NS = TimeUnit.SECONDS.toNanos(5);
+
+    /** Longest sleep of an executor that nothing wakes. */
+    private static final long MAX_REST_NS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    public final DriverFiles files;
+    private final DriverDirectory directory;
+    private final MediaDriver driver;
+    private final HelperIdle executor;
+    /** Both are null if the driver has Aeron's thread. */
+    private final SteadyInvoker invoker;
+    private final DriverSockets invoked;
+    /** Up to where the driver has handled commands, and up to where the executor has seen that. */
+    private volatile long commandPosition;
+    private long executorPosition;
+    private volatile boolean isClosing;
+
+    /**
+     * @param context   with the name of the directory.
+     * @param directory is closed with the driver, or if the launch fails; null if the application has named it.
+     * @param ipcGroup  the Unix group whose users may use the driver; null for none.
+     */
+    EmbeddedDriver(
+        final MediaDriver.Context context,
+        final DriverDirectory directory,
+        final String ipcGroup,
+        final boolean isInvoked,
+        final DriverSockets sockets,
+        final DriverThreads threads)
+    {
+        this.directory = directory;
+        // The executor notices the driver's end only when it looks around.
+        executor = new HelperIdle(() -> isClosing ? 0 : HelperIdle.LONG_SLEEP_NS, this::hasTasks, sockets::wake);
+        MediaDriver launched = null;
+        Agent sender = null;
+        try
+        {
+            sockets.applyTo(sockets.followRoundTrips(context))
+                .threadingMode(isInvoked ? ThreadingMode.INVOKER : ThreadingMode.SHARED)
+                .errorHandler(new BrokenStreams(context))
+                .dirDeleteOnStart(true)
+                .dirDeleteOnShutdown(Platform.CAN_DELETE_MAPPED_FILES);
+            final QueuedDriver queued = arrangeThreads(context, isInvoked, sockets, threads);
+            final GroupAccess access = null == ipcGroup ? null : new GroupAccess(context, ipcGroup);
+            launched = MediaDriver.launch(context);
+            if (isInvoked)
+            {
+                sender = null == queued ?
+                    AeronInternals.senderOf(context) : queued.adapt(launched.sharedAgentInvoker().agent(), true);
+            }
+            if (null != access)
+            {
+                access.open();
+            }
+            else if (null != sockets.security)
+            {
+                DriverDirectory.hide(launched.aeronDirectoryName());
+            }
+        }
+        catch (final Throwable ex)
+        {
+            CloseHelper.quietCloseAll(launched, directory);
+            if (ex instanceof IncompatibleClassChangeError || ex instanceof NoClassDefFoundError)
+            {
+                throw AeronVersions.unfit(ex.getMessage(), ex);
+            }
+            throw ex;
+        }
+        driver = launched;
+        files = DriverFiles.map(directoryName());
+        invoker = isInvoked ? new SteadyInvoker(driver.sharedAgentInvoker(), errors(), this::onWork) : null;
+        // Without access to the sender alone, the whole driver runs for each datagram, which is only slower.
+        invoked = isInvoked ? sockets.invokedBy(invoker, null == sender ? invoker : invoker.only(sender)) : null;
+    }
+
+    /** Returns null if Aeron starts the executor itself. */
+    private QueuedDriver arrangeThreads(
+        final MediaDriver.Context context,
+        final boolean isInvoked,
+        final DriverSockets sockets,
+        final DriverThreads threads)
+    {
+        if (AeronInternals.hasExecutor())
+        {
+            context.sharedThreadFactory(threads::newThread);
+            AeronInternals.use(AeronPart.EXECUTOR_THREADS, context, (ThreadFactory)threads::newExecutor);
+            AeronInternals.use(AeronPart.EXECUTOR_IDLE, context,
+                isInvoked ? executor : new BackoffIdleStrategy(1, 1, HelperIdle.MIN_SLEEP_NS, MAX_REST_NS));
+            return null;
+        }
+        final QueuedDriver queued = new QueuedDriver(context, sockets, threads::newExecutor);
+        context.sharedThreadFactory(runner ->
+        {
+            queued.adapt(((AgentRunner)runner).agent(), false);
+            return threads.newThread(runner);
+        });
+        return queued;
+    }
+
+    /**
+     * Launches the driver of a node, or of several groups.
+     *
+     * @param name          of the wanted directory. Without room there, the driver gets another one.
+     * @param lengthPerPeer greatest length of the streams to and from a peer.
+     * @throws NetworkException if there cannot be a driver in the directory.
+     */
+    public static EmbeddedDriver ofNode(
+        final DriverSettings settings,
+        final String name,
+        final long lengthPerPeer,
+        final DriverSockets sockets,
+        final DriverThreads threads,
+        final ErrorHandler errors,
+        final NanoClock clock)
+    {
+        final DriverDirectory directory = SharedMemory.take(settings, name, lengthPerPeer, errors);
+        final String takenName = null == directory ? name : directory.name();
+        final String obstacle =
+            settings.isDirectoryOwn() ? null : NamedDirectory.obstacle(takenName, LockSupport::parkNanos);
+        if (null != obstacle)
+        {
+            CloseHelper.quietClose(directory);
+            throw new NetworkException(
+                obstacle + ": name another directory, or set ukehi.driver.mode = EXTERNAL", null);
+        }
+        try
+        {
+            final MediaDriver.Context context = SharedMemory.limit(new MediaDriver.Context(), settings.sessionLimit());
+            final long livenessTimeoutNs = Math.max(LIVENESS_TIMEOUT_NS, context.clientLivenessTimeoutNs());
+            FileDescriptors.of(settings, clock).limitStreams(context, settings)
+                .clientLivenessTimeoutNs(livenessTimeoutNs)
+                .publicationUnblockTimeoutNs(
+                    Math.max(livenessTimeoutNs + SLACK_NS, context.publicationUnblockTimeoutNs()))
+                .aeronDirectoryName(takenName)
+                .sharedIdleStrategy(settings.idleStrategy().get())
+                // Term buffers take no memory before they are used, unless Aeron's own property says otherwise.
+                .termBufferSparseFile(null == System.getProperty(Configuration.TERM_BUFFER_SPARSE_FILE_PROP_NAME) ||
+                    Configuration.termBufferSparseFile())
+                // The member's budget keeps the shared memory from running out.
+                .lowStorageWarningThreshold(0)
+                .spiesSimulateConnection(false)
+                .warnIfDirectoryExists(false)
+                .errorHandler(errors);
+            return new EmbeddedDriver(context, directory, settings.ipcGroup(), settings.isInvoked(), sockets, threads);
+        }
+        catch (final Exception ex)
+        {
+            throw new NetworkException("cannot launch a media driver in " + takenName + " (ukehi.aeron.dir): " +
+                ex.getMessage(), ex);
+        }
+    }
+
+    /** Settings of an Aeron client for a driver in this process. */
+    public static Aeron.Context clientContext(final String directoryName, final DriverThreads threads)
+    {
+        return new Aeron.Context()
+            .aeronDirectoryName(directoryName)
+            .awaitingIdleStrategy(threads.awaiting())
+            .epochClock(new InProcessClock(SystemEpochClock.INSTANCE))
+            .driverTimeoutMs(InProcessClock.DRIVER_TIMEOUT_MS);
+    }
+
+    public String directoryName()
+    {
+        return driver.aeronDirectoryName();
+    }
+
+    ErrorHandler errors()
+    {
+        return driver.context().errorHandler();
+    }
+
+    /** For an Aeron client on the owner's thread, which runs the driver while it waits for an answer. May be null. */
+    public AgentInvoker invoker()
+    {
+        return invoker;
+    }
+
+    /** See {@link DriverSockets#invoke()}. */
+    public int invoke()
+    {
+        return null == invoked ? 0 : invoked.invoke();
+    }
+
+    /** See {@link DriverSockets#flush()}. */
+    public int flush()
+    {
+        return null == invoked ? 0 : invoked.flush();
+    }
+
+    private void onWork()
+    {
+        final long position = files.commandPosition();
+        if (position != commandPosition)
+        {
+            commandPosition = position;
+            executor.wake();
+        }
+    }
+
+    /** Executor's thread: whether the driver has handled commands since the last call. */
+    private boolean hasTasks()
+    {
+        final long before = executorPosition;
+        executorPosition = commandPosition;
+        return before != executorPosition;
+    }
+
+    /** For a process that exits without {@link #close()}. Any thread. */
+    public void deleteDirectory()
+    {
+        if (Platform.CAN_DELETE_MAPPED_FILES)
+        {
+            driver.context().deleteDirectory();
+        }
+        CloseHelper.quietClose(directory);
+    }
+
+    @Override
+    public void close()
+    {
+        isClosing = true;
+        executor.wake();
+        CloseHelper.closeAll(driver, files, this::deleteUnmappedFiles, directory);
+    }
+
+    private void deleteUnmappedFiles()
+    {
+        if (!Platform.CAN_DELETE_MAPPED_FILES)
+        {
+            IoUtil.delete(new File(directoryName()), true);
+        }
+    }
+}

@@ -1,0 +1,121 @@
+package io.ukehi.internal.aeron.driver;
+
+import io.aeron.CncFileDescriptor;
+import io.aeron.CommonContext;
+import java.io.File;
+import java.util.Set;
+import java.util.function.LongConsumer;
+import java.util.stream.Stream;
+
+/** A directory that the user has named for a media driver. A driver deletes all that is in it when it starts. */
+public final class NamedDirectory
+{
+    private static final Set<String> EXPECTED_FILES = Set.of(
+        CncFileDescriptor.CNC_FILE, "publications", "images", "loss-report.dat", "blank.template", "lost+found");
+
+    /** Together longer than the second between two heartbeats of a driver. */
+    private static final int PAUSES = 30;
+    private static final long PAUSE_NS = 50_000_000;
+    /** Longer than a driver takes to start. */
+    private static final long START_MS = 5000;
+
+    private NamedDirectory()
+    {
+    }
+
+    /**
+     * Why no driver may start in a directory; null if one may.
+     *
+     * @param pause lets the thread sleep for so many nanoseconds.
+     */
+    static String obstacle(final String name, final LongConsumer pause)
+    {
+        if (isRunning(name, pause))
+        {
+            return "a media driver runs in " + name + " already";
+        }
+        final String foreign = Stream.concat(
+            list(new File(name)).filter(file -> !EXPECTED_FILES.contains(file)),
+            EXPECTED_FILES.stream().flatMap(part -> list(new File(name, part))
+                .filter(file -> !file.endsWith(".logbuffer")).map(file -> part + File.separator + file)))
+            .findAny().orElse(null);
+        return null == foreign ? null : "a media driver would delete the files in " + name + ", such as " + foreign;
+    }
+
+    private static Stream<String> list(final File directory)
+    {
+        return Stream.ofNullable(directory.list()).flatMap(Stream::of);
+    }
+
+    /** Whether the user has chosen a directory, and not just left Aeron's default. */
+    public static boolean isChosen(final String name)
+    {
+        return null != System.getProperty(CommonContext.AERON_DIR_PROP_NAME) ||
+            !CommonContext.AERON_DIR_PROP_DEFAULT.equals(name);
+    }
+
+    /** Whether a driver has lately shown that it runs in a directory. */
+    public static boolean isActive(final String name)
+    {
+        return null == absence(name);
+    }
+
+    /** Why this process can use no driver in a directory; null if one has lately shown that it runs there. */
+    public static String absence(final String name)
+    {
+        if (isDenied(name))
+        {
+            return "the file permissions deny this user the media driver in " + name + ". Set ukehi.ipc.group of " +
+                "the member to a group of this user, or start an external driver with such a group and umask 007";
+        }
+        final long heartbeatMs = DriverFiles.read(name, DriverFiles::heartbeatMs);
+        return System.currentTimeMillis() - heartbeatMs <= CommonContext.DEFAULT_DRIVER_TIMEOUT_MS ?
+            null : "no media driver runs in " + name;
+    }
+
+    /** As {@link #isDenied}, but false for a member that is starting, and may still give its files to a group. */
+    public static boolean isDeniedForGood(final String name)
+    {
+        return isDenied(name) && Math.abs(System.currentTimeMillis() - new File(name).lastModified()) > START_MS;
+    }
+
+    /** Whether this user may not write to a driver's files, as each of its clients has to. */
+    public static boolean isDenied(final String name)
+    {
+        final File counters = CommonContext.newCncFile(name);
+        File directory = counters.getAbsoluteFile().getParentFile();
+        // What lies in a closed directory does not seem to exist.
+        while (!directory.exists() && null != directory.getParentFile())
+        {
+            directory = directory.getParentFile();
+        }
+        // The second look excludes a file that was removed in between.
+        return directory.isDirectory() && !directory.canExecute() && directory.exists() ||
+            counters.exists() && !counters.canWrite() && counters.exists();
+    }
+
+    /**
+     * The heartbeat of a killed driver looks fresh for some seconds, and that of a paused one old. The id of its
+     * process may be reused, and means nothing in another container.
+     */
+    private static boolean isRunning(final String name, final LongConsumer pause)
+    {
+        try (DriverFiles files = DriverFiles.map(name))
+        {
+            if (null == files)
+            {
+                return false;
+            }
+            final long heartbeatMs = files.heartbeatMs();
+            if (heartbeatMs > 0 && null != files.process())
+            {
+                return true;
+            }
+            for (int i = 0; i < PAUSES && heartbeatMs == files.heartbeatMs() && isActive(name); i++)
+            {
+                pause.accept(PAUSE_NS);
+            }
+            return files.heartbeatMs() > heartbeatMs;
+        }
+    }
+}

@@ -1,0 +1,318 @@
+package io.ukehi.internal.aeron.encryption;
+
+import io.aeron.CommonContext;
+import io.aeron.driver.Configuration;
+import io.aeron.driver.FlowControlSupplier;
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.UnicastFlowControl;
+import io.aeron.driver.media.UdpChannel;
+import io.ukehi.internal.aeron.NetworkException;
+import io.ukehi.internal.aeron.stream.DropReason;
+import io.ukehi.internal.aeron.stream.StreamKey;
+import io.ukehi.internal.security.Credentials;
+import io.ukehi.internal.security.DatagramKey;
+import io.ukehi.internal.security.KeyLink;
+import io.ukehi.internal.security.KeyPort;
+import io.ukehi.internal.security.Keyring;
+import io.ukehi.internal.security.Partner;
+import io.ukehi.internal.security.Rights;
+import io.ukehi.statemachine.ClientIdentity;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+import org.agrona.ErrorHandler;
+import org.agrona.collections.Long2LongHashMap;
+import org.agrona.concurrent.status.CountersManager;
+
+/**
+ * The security of a member or a client: its keys, a member's TCP ports, and what the endpoints of its media driver
+ * share. It outlives a driver that is launched again. With security off there is none.
+ */
+public final class DriverSecurity implements AutoCloseable
+{
+    static final long TO_MEMBER = Long.MIN_VALUE;
+
+    private static final long PLAIN_REPORT_S = 10;
+    private static final int PLAIN_REMINDER_REPORTS = 360;
+    private static final List<String> BYPASSES = List.of(
+        Configuration.SEND_CHANNEL_ENDPOINT_SUPPLIER_PROP_NAME,
+        Configuration.RECEIVE_CHANNEL_ENDPOINT_SUPPLIER_PROP_NAME,
+        Configuration.RESOLVER_INTERFACE_PROP_NAME);
+
+    final Keyring keyring;
+    final Sealer sealer;
+    /** {@link Caller#process()} of the streams that answer clients, and else {@link #TO_MEMBER}. Driver's thread. */
+    final Long2LongHashMap answers = new Long2LongHashMap(TO_MEMBER);
+    /** Of the member's client port; null until that is open. */
+    volatile StreamOwners clientStreams;
+    private final Map<InetSocketAddress, String> problems = new ConcurrentHashMap<>();
+    private KeyPort peerPort;
+    private KeyPort clientPort;
+    private int quietReports;
+
+    /**
+     * @param partnerLimit   greatest number of processes whose keys a member keeps; 0 for a client.
+     * @param isPlainAllowed whether a member also talks to processes without security.
+     * @throws IllegalArgumentException that says what is wrong with the files.
+     */
+    public DriverSecurity(
+        final String directory, final int partnerLimit, final boolean isPlainAllowed, final ErrorHandler errors)
+    {
+        keyring = new Keyring(Path.of(directory), partnerLimit,
+            TimeUnit.MILLISECONDS.toNanos(Long.getLong(Keyring.RENEWAL_PROP_NAME, TimeUnit.HOURS.toMillis(1))),
+            errors);
+        sealer = new Sealer(keyring, isPlainAllowed);
+        if (isPlainAllowed)
+        {
+            keyring.every(PLAIN_REPORT_S, this::reportPlain);
+        }
+    }
+
+    /** Adds what is wrong with the directory in a setting. */
+    public static void check(
+        final String property, final String directory, final boolean isMember, final List<String> problems)
+    {
+        try
+        {
+            Credentials.load(Path.of(directory), isMember);
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            problems.add(property + ": " + ex.getMessage());
+        }
+    }
+
+    /**
+     * Opens a member's TCP ports, which have the numbers of its UDP ports. Before the driver is launched.
+     *
+     * @throws NetworkException if one cannot be used.
+     */
+    public void listen(final InetSocketAddress forPeers, final InetSocketAddress forClients)
+    {
+        peerPort = listen(forPeers);
+        clientPort = listen(forClients);
+    }
+
+    private KeyPort listen(final InetSocketAddress address)
+    {
+        try
+        {
+            return new KeyPort(keyring, address);
+        }
+        catch (final IOException ex)
+        {
+            throw new NetworkException("cannot listen for key exchanges at " + address.getHostString() + ":" +
+                address.getPort() + " (TCP): " + ex.getMessage() + NetworkException.LISTEN_REMEDY, ex);
+        }
+    }
+
+    /** The TCP port with the number of the member's client port. */
+    public KeyPort clientPort()
+    {
+        return clientPort;
+    }
+
+    /** The files that are in force. Any thread. */
+    public Credentials credentials()
+    {
+        return keyring.credentials();
+    }
+
+    boolean isClientPort(final InetSocketAddress address)
+    {
+        return null != clientPort && clientPort.address().getPort() == address.getPort();
+    }
+
+    /** Where a member gets keys for datagrams to its own driver. */
+    InetSocketAddress ownAddress()
+    {
+        final InetSocketAddress own = peerPort.address();
+        return own.getAddress().isAnyLocalAddress() ?
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), own.getPort()) : own;
+    }
+
+    /** Before a driver is launched. */
+    public void applyTo(final MediaDriver.Context context)
+    {
+        for (final String property : BYPASSES)
+        {
+            if (null != System.getProperty(property))
+            {
+                throw new IllegalArgumentException(property + " would bypass security: remove it");
+            }
+        }
+        if (keyring.isMember() && !DirectBuffer.SHOULD_BOUNDS_CHECK)
+        {
+            throw new IllegalArgumentException(
+                DirectBuffer.DISABLE_BOUNDS_CHECKS_PROP_NAME + " would let a client crash a member: remove it");
+        }
+        // No datagram gets longer than without security.
+        context.mtuLength(context.mtuLength() - DatagramKey.OVERHEAD);
+        answers.clear();
+        final FlowControlSupplier aerons = Configuration.unicastFlowControlSupplier();
+        context.unicastFlowControlSupplier((channel, streamId, registrationId) ->
+        {
+            final Long process = Caller.processOf(channel.channelUri().get(CommonContext.ALIAS_PARAM_NAME));
+            return null == process ? aerons.newInstance(channel, streamId, registrationId) : new Answer(process);
+        });
+    }
+
+    /** Publications to one address share an endpoint. Aeron shows the channel of each one only to its flow control. */
+    private final class Answer extends UnicastFlowControl
+    {
+        private final long process;
+        private long stream;
+
+        Answer(final long process)
+        {
+            this.process = process;
+        }
+
+        @Override
+        public void initialize(
+            final MediaDriver.Context context,
+            final CountersManager counters,
+            final UdpChannel channel,
+            final int streamId,
+            final int sessionId,
+            final long registrationId,
+            final int initialTermId,
+            final int termLength)
+        {
+            super.initialize(
+                context, counters, channel, streamId, sessionId, registrationId, initialTermId, termLength);
+            stream = StreamKey.of(sessionId, streamId);
+            answers.put(stream, process);
+        }
+
+        @Override
+        public void close()
+        {
+            answers.remove(stream);
+        }
+    }
+
+    /** Refuses the channels whose datagrams would not pass the endpoints, or go to several processes. */
+    static void check(final UdpChannel channel)
+    {
+        if (channel.isMulticast() || channel.isMultiDestination() || channel.isResponseControlMode() ||
+            channel.hasExplicitControl() || !channel.hasExplicitEndpoint())
+        {
+            throw new IllegalArgumentException(
+                "with security a channel has one endpoint and no control address: " + channel.originalUriString());
+        }
+    }
+
+    KeyLink newLink()
+    {
+        return new KeyLink(keyring, sealer.isPlainAllowed, problems);
+    }
+
+    /** Why members give no keys, or no longer let this client write, a line each; empty if all is well. Any thread. */
+    public String problems()
+    {
+        return String.join("", problems.values().stream().sorted().map(problem -> "\n" + problem).toList()) +
+            keyring.rights.lowerings();
+    }
+
+    /** See {@link Rights#isReadOnly}. */
+    public boolean isReadOnly()
+    {
+        return keyring.rights.isReadOnly();
+    }
+
+    /** See {@link Rights#refusal}. */
+    public String refusal()
+    {
+        return keyring.rights.refusal();
+    }
+
+    /** Tells a member's log that a client lacks a role. A text is reported at most once a minute. */
+    public void onForbidden(final ClientIdentity client, final ClientIdentity.Role needed)
+    {
+        keyring.warn("'" + client.name() + "' has the role " + client.role() +
+            ", so this member refuses its requests that need the role " + needed);
+    }
+
+    public boolean isPlainAllowed()
+    {
+        return sealer.isPlainAllowed;
+    }
+
+    /** Who owns a stream at the member's client port now; null if nobody who is admitted. Any thread. */
+    public Caller callerOf(final int sessionId, final int streamId)
+    {
+        final StreamOwners.Owner owner = null == clientStreams ? null : clientStreams.get(sessionId, streamId);
+        if (null == owner)
+        {
+            return null;
+        }
+        final Partner partner = owner.partner;
+        if (null == partner)
+        {
+            return Caller.PLAIN;
+        }
+        final ClientIdentity identity = partner.identity();
+        if (null == identity)
+        {
+            return null;
+        }
+        // A local client reaches the other members through its member's driver, and keeps its session there.
+        return new Caller(
+            ClientIdentity.Role.MEMBER == identity.role() ? Caller.LOCAL.identity() : identity, partner.number);
+    }
+
+    /** Datagrams that were dropped for a reason. Any thread. */
+    public long dropCount(final DropReason reason)
+    {
+        return sealer.dropCounts.get(reason.ordinal());
+    }
+
+    /** All datagrams that were dropped. Any thread. */
+    public long dropCount()
+    {
+        return sealer.dropCount.get();
+    }
+
+    /** The host from which the last plain datagram came; empty if none has. Any thread. */
+    public String plainSender()
+    {
+        final InetSocketAddress from = sealer.plainSender.get();
+        return null == from ? "" : from.getAddress().getHostAddress();
+    }
+
+    /** Time since the last plain datagram, or else since the start. Any thread. */
+    public long plainSilenceSeconds()
+    {
+        return TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - sealer.plainNs.get());
+    }
+
+    /** Tells the operator who still sends unencrypted datagrams, or that security can now be enforced. */
+    private void reportPlain()
+    {
+        final boolean isQuiet = plainSender().isEmpty() || plainSilenceSeconds() >= PLAIN_REPORT_S;
+        quietReports = isQuiet ? quietReports + 1 : 0;
+        if (!isQuiet)
+        {
+            keyring.warn("security is not enforced while ukehi.security.plain is set, and unencrypted datagrams " +
+                "still arrive from " + plainSender());
+        }
+        else if (2 == quietReports % PLAIN_REMINDER_REPORTS)
+        {
+            keyring.warn("no unencrypted datagrams arrive any more: remove ukehi.security.plain to enforce security");
+        }
+    }
+
+    @Override
+    public void close()
+    {
+        CloseHelper.closeAll(peerPort, clientPort, keyring);
+    }
+}

@@ -1,0 +1,110 @@
+package io.ukehi.internal.aeron.offload;
+
+import io.aeron.driver.Configuration;
+import io.ukehi.internal.os.Platform;
+import java.io.FileDescriptor;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+import java.lang.reflect.Method;
+import java.nio.channels.DatagramChannel;
+
+/**
+ * Lets Linux send or receive many datagrams with one system call. Each call takes some microseconds, most of them in
+ * the kernel's network stack, which all these datagrams then pass together.
+ * <p>
+ * The JDK cannot set the two socket options for this. So this class calls the method with which it sets others, which
+ * needs {@code --add-opens=java.base/sun.nio.ch=ALL-UNNAMED}. Without that flag, and on other systems, each datagram
+ * takes a call of its own.
+ */
+public final class UdpOffload
+{
+    /** What the kernel sends at once. */
+    public static final int MAX_DATAGRAMS = 64;
+
+    /** What a receiving driver reads at once, in bytes. */
+    public static final int MAX_LENGTH = Configuration.MAX_UDP_PAYLOAD_LENGTH;
+
+    private static final int LEVEL_UDP = 17;
+    private static final int UDP_SEGMENT = 103;
+    private static final int UDP_GRO = 104;
+
+    /** Null if there is no access. */
+    private static final MethodHandle SET_OPTION = findSetOption();
+    private static final MethodHandle DESCRIPTOR = findDescriptor();
+
+    private UdpOffload()
+    {
+    }
+
+    public static boolean isAvailable()
+    {
+        return null != SET_OPTION && null != DESCRIPTOR;
+    }
+
+    /**
+     * From now on longer writes to a socket become datagrams of this length. The last one may be shorter.
+     *
+     * @param length 0 for one datagram for each write again.
+     * @return whether the kernel does so.
+     */
+    public static boolean split(final DatagramChannel channel, final int length)
+    {
+        return set(channel, UDP_SEGMENT, length);
+    }
+
+    /**
+     * From now on one read of a socket may return several datagrams, one after the other. All but the last have the
+     * same length.
+     */
+    public static boolean join(final DatagramChannel channel)
+    {
+        return set(channel, UDP_GRO, 1);
+    }
+
+    private static boolean set(final DatagramChannel channel, final int option, final int value)
+    {
+        if (!isAvailable())
+        {
+            return false;
+        }
+        try
+        {
+            final FileDescriptor descriptor = (FileDescriptor)DESCRIPTOR.invokeExact(channel);
+            SET_OPTION.invokeExact(descriptor, false, LEVEL_UDP, option, value, false);
+            return true;
+        }
+        catch (final Throwable ignore)
+        {
+            // An older kernel.
+            return false;
+        }
+    }
+
+    private static MethodHandle findSetOption()
+    {
+        return find("sun.nio.ch.Net", "setIntOption0",
+            FileDescriptor.class, boolean.class, int.class, int.class, int.class, boolean.class);
+    }
+
+    private static MethodHandle findDescriptor()
+    {
+        final MethodHandle method = find("sun.nio.ch.SelChImpl", "getFD");
+        return null == method ? null :
+            method.asType(MethodType.methodType(FileDescriptor.class, DatagramChannel.class));
+    }
+
+    private static MethodHandle find(final String type, final String name, final Class<?>... parameters)
+    {
+        try
+        {
+            final Method method = Class.forName(type).getDeclaredMethod(name, parameters);
+            return Platform.IS_LINUX && method.trySetAccessible() ?
+                MethodHandles.lookup().unreflect(method) : null;
+        }
+        catch (final ReflectiveOperationException ignore)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,254 @@
+package io.ukehi.internal.aeron.socket;
+
+import io.aeron.driver.DriverConductorProxy;
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.NetworkPublication;
+import io.aeron.driver.media.SendChannelEndpoint;
+import io.aeron.driver.media.UdpChannel;
+import io.aeron.logbuffer.FrameDescriptor;
+import io.aeron.protocol.DataHeaderFlyweight;
+import io.aeron.protocol.HeaderFlyweight;
+import io.aeron.protocol.NakFlyweight;
+import io.aeron.protocol.StatusMessageFlyweight;
+import io.ukehi.internal.aeron.encryption.SealedSends;
+import io.ukehi.internal.aeron.offload.GatheringSocket;
+import io.ukehi.internal.aeron.offload.UdpOffload;
+import io.ukehi.internal.aeron.stream.AsyncPublication;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.NotYetConnectedException;
+import org.agrona.BitUtil;
+import org.agrona.concurrent.CachedNanoClock;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.status.AtomicCounter;
+
+/**
+ * A socket for sending. It receives only status messages, which open the window, and requests for retransmission. The
+ * former come after a part of the window was sent, the latter at least 100 us after a loss. So the driver reads it
+ * often while much is sent, and a few thousand times a second otherwise.
+ */
+public final class SendEndpoint extends SendChannelEndpoint
+{
+    private static final int SILENCE_SHIFT = 4;
+    private static final long MAX_INTERVAL_NS = 200_000;
+
+    /** A receiver sends a status message after a quarter of its window, which is 128 KiB by default. */
+    private static final int BUSY_LENGTH = 32 * 1024;
+    private static final long BUSY_INTERVAL_NS = 10_000;
+
+    private final DriverSockets sockets;
+    private final CachedNanoClock clock;
+    private final ReadPace pace;
+    private final DataHeaderFlyweight frame = new DataHeaderFlyweight();
+    /** Null if each datagram takes a system call of its own. */
+    private GatheringSocket gathering;
+    /** Null with security off. */
+    private final SealedSends sealed;
+    private int sentLength;
+
+    SendEndpoint(
+        final UdpChannel channel,
+        final AtomicCounter statusIndicator,
+        final MediaDriver.Context context,
+        final DriverSockets sockets)
+    {
+        super(channel, statusIndicator, context);
+        this.sockets = sockets;
+        clock = context.senderCachedNanoClock();
+        pace = new ReadPace(SILENCE_SHIFT, MAX_INTERVAL_NS, clock.nanoTime());
+        sealed = null == sockets.security ? null : new SealedSends(sockets.security, channel, this::toSocket);
+    }
+
+    @Override
+    public void openDatagramChannel(final AtomicCounter statusIndicator)
+    {
+        super.openDatagramChannel(statusIndicator);
+        sockets.onOpen(receiveDatagramChannel, pace);
+        if (sockets.isInvoked() && sendDatagramChannel.isConnected() && !udpChannel().isChannelSendTimestampEnabled())
+        {
+            gathering = new GatheringSocket(new Connected(), sockets::onWaiting);
+        }
+    }
+
+    @Override
+    public void close()
+    {
+        sockets.onClose(gathering);
+        super.close();
+        sockets.onClose();
+        if (null != sealed)
+        {
+            sealed.close();
+        }
+    }
+
+    /** Only response channels send to another address, and security refuses those. */
+    @Override
+    public int send(final ByteBuffer buffer, final InetSocketAddress address)
+    {
+        return null == sealed ? super.send(buffer, address) : 0;
+    }
+
+    @Override
+    public int send(final ByteBuffer buffer)
+    {
+        final boolean isHeartbeat = DataHeaderFlyweight.HEADER_LENGTH == buffer.remaining() &&
+            0 == buffer.getInt(buffer.position() + HeaderFlyweight.FRAME_LENGTH_FIELD_OFFSET);
+        if (!isHeartbeat)
+        {
+            final int begin = buffer.position();
+            final int written = write(buffer);
+            countRoutine(buffer, begin, begin + written);
+            return written;
+        }
+        final int length = isLeftOut(buffer) ? DataHeaderFlyweight.HEADER_LENGTH : write(buffer);
+        sockets.onIdleWork(length);
+        return length;
+    }
+
+    /** Routine messages are short, and an idle stream sends nothing before them. */
+    private void countRoutine(final ByteBuffer buffer, final int begin, final int end)
+    {
+        int at = begin;
+        while (end - begin < GatheringSocket.MIN_LENGTH && end - at > DataHeaderFlyweight.HEADER_LENGTH)
+        {
+            frame.wrap(buffer, at, DataHeaderFlyweight.HEADER_LENGTH);
+            final int length = BitUtil.align(frame.frameLength(), FrameDescriptor.FRAME_ALIGNMENT);
+            if (AsyncPublication.ROUTINE != frame.reservedValue() ||
+                HeaderFlyweight.HDR_TYPE_DATA != frame.headerType() || length <= 0)
+            {
+                return;
+            }
+            sockets.probes.onRoutine(frame.sessionId(), frame.streamId(), length);
+            at += length;
+        }
+    }
+
+    /** Sends a datagram. Returns its length, or 0 if the socket has not taken it. */
+    int write(final ByteBuffer buffer)
+    {
+        final int length =
+            null == sealed ? toSocket(buffer) : sealed.send(buffer, connectAddress, gathering, clock.nanoTime());
+        sentLength += length;
+        if (sentLength >= BUSY_LENGTH)
+        {
+            sentLength = 0;
+            pace.hurry(BUSY_INTERVAL_NS);
+        }
+        return length;
+    }
+
+    private int toSocket(final ByteBuffer datagram)
+    {
+        return null == gathering ? super.send(datagram) : gathering.send(datagram);
+    }
+
+    /** Whether a publication's heartbeat, a frame without a length, need not be sent. */
+    private boolean isLeftOut(final ByteBuffer buffer)
+    {
+        frame.wrap(buffer, buffer.position(), DataHeaderFlyweight.HEADER_LENGTH);
+        return sockets.onHeartbeat(
+            frame.sessionId(),
+            frame.streamId(),
+            (long)frame.termId() << Integer.SIZE | frame.termOffset() & 0xFFFF_FFFFL,
+            frame.flags(),
+            clock.nanoTime());
+    }
+
+    /** The host to which this socket sends; null if that is unknown. */
+    InetAddress host()
+    {
+        return null == connectAddress ? null : connectAddress.getAddress();
+    }
+
+    @Override
+    public void registerForSend(final NetworkPublication publication)
+    {
+        super.registerForSend(publication);
+        sockets.probes.add(publication.sessionId(), publication.streamId(), this);
+    }
+
+    @Override
+    public void unregisterForSend(final NetworkPublication publication)
+    {
+        super.unregisterForSend(publication);
+        sockets.probes.remove(publication.sessionId(), publication.streamId());
+    }
+
+    @Override
+    public void onNakMessage(
+        final NakFlyweight message, final UnsafeBuffer buffer, final int length, final InetSocketAddress from)
+    {
+        sockets.probes.onRequest(message, clock.nanoTime());
+        super.onNakMessage(message, buffer, length, from);
+    }
+
+    @Override
+    public void onStatusMessage(
+        final StatusMessageFlyweight message,
+        final UnsafeBuffer buffer,
+        final int length,
+        final InetSocketAddress from,
+        final DriverConductorProxy conductor)
+    {
+        sockets.onStream(message.streamId());
+        if (0 != (message.flags() & StatusMessageFlyweight.SEND_SETUP_FLAG))
+        {
+            sockets.onSetupRequest(message.sessionId(), message.streamId());
+        }
+        super.onStatusMessage(message, buffer, length, from, conductor);
+    }
+
+    /**
+     * Sender's thread. Once it finds a datagram, it reads until the socket is empty. It also does so in cycles that
+     * only send, because under load the driver reads here only after the first cycle.
+     */
+    @Override
+    public InetSocketAddress receive(final ByteBuffer buffer)
+    {
+        final long nowNs = clock.nanoTime();
+        if (!pace.isDue(nowNs))
+        {
+            return null;
+        }
+        final InetSocketAddress from = super.receive(buffer);
+        pace.onRead(nowNs, null != from);
+        return null == sealed || null == from || sealed.open(buffer, from, nowNs) ? from : null;
+    }
+
+    /** Aeron's own method does not tell a full socket from one that refuses. */
+    private final class Connected implements GatheringSocket.Socket
+    {
+        @Override
+        public int write(final ByteBuffer bytes) throws IOException
+        {
+            try
+            {
+                final int length = sendDatagramChannel.write(bytes);
+                if (0 == length)
+                {
+                    sockets.comeBackSoon();
+                }
+                return length;
+            }
+            catch (final NotYetConnectedException ex)
+            {
+                throw new IOException("the socket could not connect to the host's new address", ex);
+            }
+        }
+
+        @Override
+        public boolean split(final int length)
+        {
+            return sockets.isOffloading() && UdpOffload.split(sendDatagramChannel, length);
+        }
+
+        @Override
+        public void onRefused(final IOException reason)
+        {
+            onSendError(reason, connectAddress, errorHandler);
+        }
+    }
+}

@@ -1,0 +1,129 @@
+package io.ukehi.internal.aeron.version;
+
+import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+
+/**
+ * Each field and method of Aeron and Agrona that Ukehi reaches by reflection, because it is not public or differs
+ * between the supported versions. The compiler checks none of them, so {@code AeronPartTest} does.
+ */
+public enum AeronPart
+{
+    SENDER_PROXY("driver.MediaDriver$Context#senderProxy", Use.SEND_ALONE),
+    SENDER("driver.SenderProxy#sender", Use.SEND_ALONE),
+
+    LOG_BUFFERS("Image#logBuffers", Use.END_STREAM),
+    CONDUCTOR_PROXY("driver.MediaDriver$Context#driverConductorProxy", Use.END_STREAM),
+    CONDUCTOR("driver.DriverConductorProxy#driverConductor", Use.END_STREAM),
+    IMAGES("driver.DriverConductor#publicationImages", Use.END_STREAM),
+    SCAN_IMAGE("driver.PublicationImage#trackRebuild/1", Use.END_STREAM),
+    REMOVE_IMAGE("driver.PublicationImage#removeFromDispatcher/0", Use.END_STREAM),
+    IMAGE_LOG("driver.PublicationImage#rawLog", Use.END_STREAM),
+    IMAGE_SOURCE("driver.PublicationImage#sourceIdentity", Use.END_STREAM),
+
+    LOG_FACTORY("driver.MediaDriver$Context#logFactory/1", Use.SHARE_FILES),
+
+    EXECUTOR_THREADS("driver.MediaDriver$Context#asyncExecutorThreadFactory/1", Use.EXECUTOR),
+    EXECUTOR_IDLE("driver.MediaDriver$Context#asyncExecutorIdleStrategy/1", Use.EXECUTOR),
+
+    AGENTS("org.agrona.concurrent.CompositeAgent#agents", Use.RESOURCES),
+    RESOURCE_PROXY("driver.MediaDriver$Context#nativeResourceAgentProxy", Use.RESOURCES),
+    RESOURCE_AGENT("driver.NativeResourceAgentProxy#nativeResourceAgent", Use.RESOURCES),
+
+    RESOURCE_QUEUE("driver.MediaDriver$Context#nativeResourceAgentCommandQueue/1", Use.QUEUES),
+    SENDER_QUEUE("driver.MediaDriver$Context#senderCommandQueue/1", Use.QUEUES),
+    RECEIVER_QUEUE("driver.MediaDriver$Context#receiverCommandQueue/1", Use.QUEUES),
+    CONDUCTOR_QUEUE("driver.MediaDriver$Context#driverCommandQueue/1", Use.QUEUES),
+
+    VALIDATOR("cluster.service.ClusteredServiceContainer$Context#appVersionValidator/0", Use.VALIDATE),
+    SET_VALIDATOR("cluster.service.ClusteredServiceContainer$Context#appVersionValidator/1", Use.VALIDATE),
+    DEFAULT_VALIDATOR("cluster.AppVersionValidator#SEMANTIC_VERSIONING_VALIDATOR", Use.VALIDATE);
+
+    /** What stops working without a part. */
+    enum Use
+    {
+        SEND_ALONE("to send long messages without running the whole driver"),
+        END_STREAM("to end a stream with invalid frames"),
+        SHARE_FILES("to give a group of users the files of new streams"),
+        EXECUTOR("to let the driver's executor sleep, and to notice its end"),
+        RESOURCES("to look up names outside of the duty cycle"),
+        QUEUES("to count streams that are being opened, and to close many at once"),
+        VALIDATE("to compare the version of a service with that of its snapshot");
+
+        private final String text;
+
+        Use(final String text)
+        {
+            this.text = text;
+        }
+    }
+
+    /** Class and member. A method has the number of its parameters after a slash. */
+    private final String place;
+    private final Use use;
+
+    AeronPart(final String place, final Use use)
+    {
+        this.place = place;
+        this.use = use;
+    }
+
+    /** Whether Ukehi uses the part with the Aeron of this process. */
+    boolean isUsed()
+    {
+        return switch (use)
+        {
+            case EXECUTOR -> AeronInternals.hasExecutor();
+            case RESOURCES, QUEUES -> !AeronInternals.hasExecutor();
+            default -> true;
+        };
+    }
+
+    /** The name of the field or method. */
+    public String memberName()
+    {
+        return place.substring(place.indexOf('#') + 1, place.contains("/") ? place.indexOf('/') : place.length());
+    }
+
+    /** Reads the field, or calls the method. */
+    public Object of(final Object holder, final Object... arguments) throws ReflectiveOperationException
+    {
+        final AccessibleObject member = find();
+        return member instanceof final Field field ? field.get(holder) : ((Method)member).invoke(holder, arguments);
+    }
+
+    AccessibleObject find() throws ReflectiveOperationException
+    {
+        final String owner = place.substring(0, place.indexOf('#'));
+        // A build that moves Agrona into another package rewrites its name here too.
+        final Class<?> type = Class.forName(
+            this == AGENTS ? owner : "io.aeron.".concat(owner), false, AeronPart.class.getClassLoader());
+        final AccessibleObject member = place.contains("/") ? method(type) : type.getDeclaredField(memberName());
+        if (!member.trySetAccessible())
+        {
+            throw new IllegalAccessException(place + " is not open to Ukehi");
+        }
+        return member;
+    }
+
+    private Method method(final Class<?> type) throws NoSuchMethodException
+    {
+        final String name = memberName();
+        final int count = Integer.parseInt(place.substring(place.indexOf('/') + 1));
+        for (final Method method : type.getDeclaredMethods())
+        {
+            if (method.getName().equals(name) && method.getParameterCount() == count)
+            {
+                return method;
+            }
+        }
+        throw new NoSuchMethodException(place);
+    }
+
+    @Override
+    public String toString()
+    {
+        return place + ", which it uses " + use.text;
+    }
+}

@@ -1,0 +1,178 @@
+package io.ukehi.internal.aeron.driver;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.aeron.Aeron;
+import io.aeron.CommonContext;
+import io.aeron.driver.DefaultNameResolver;
+import io.aeron.driver.DutyCycleTracker;
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.NameResolverAgent;
+import io.aeron.driver.status.SystemCounterDescriptor;
+import io.aeron.protocol.HeaderFlyweight;
+import io.aeron.protocol.SetupFlyweight;
+import io.ukehi.internal.aeron.socket.DriverSockets;
+import io.ukehi.internal.aeron.stream.ClientStreams;
+import io.ukehi.internal.aeron.stream.GroupStreams;
+import io.ukehi.internal.connection.TermLengths;
+import io.ukehi.internal.os.FreePorts;
+import java.lang.reflect.Proxy;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.agrona.CloseHelper;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a duty cycle needs from a media driver. Each of these has changed with some version of Aeron. */
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class EmbeddedDriverTest
+{
+    private static final int TERM_LENGTH = 64 * 1024;
+    private static final long STEP_NS = TimeUnit.MICROSECONDS.toNanos(100);
+
+    private final MediaDriver.Context context = new MediaDriver.Context()
+        .aeronDirectoryName(CommonContext.generateRandomDirName()).publicationTermBufferLength(TERM_LENGTH)
+        .termBufferSparseFile(true);
+    private final DriverSockets sockets = new DriverSockets();
+    private final int port = FreePorts.pick(1)[0];
+    private final String channel = "aeron:udp?endpoint=127.0.0.1:" + port;
+    private volatile long nowNs;
+    private EmbeddedDriver driver;
+    private Aeron aeron;
+
+    private void launch(final boolean isInvoked)
+    {
+        final DriverThreads threads = new DriverThreads(true);
+        driver = new EmbeddedDriver(context, null, null, isInvoked, sockets, threads);
+        aeron = Aeron.connect(EmbeddedDriver.clientContext(driver.directoryName(), threads)
+            .errorHandler(Throwable::printStackTrace).driverAgentInvoker(driver.invoker())
+            .useConductorAgentInvoker(true));
+    }
+
+    @AfterEach
+    void close()
+    {
+        CloseHelper.closeAll(aeron, driver);
+    }
+
+    private void runUntil(final BooleanSupplier condition)
+    {
+        while (!condition.getAsBoolean() && !Thread.currentThread().isInterrupted())
+        {
+            nowNs += STEP_NS;
+            driver.invoke();
+            // On a busy machine, a yield would cost a whole time slice.
+            LockSupport.parkNanos(1);
+        }
+    }
+
+    private long mappedLength()
+    {
+        return context.systemCounters().get(SystemCounterDescriptor.BYTES_CURRENTLY_MAPPED).get();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldLookUpNamesOnAnotherThreadThanThatWhichSends(final boolean isInvoked)
+    {
+        final CompletableFuture<Thread> resolver = new CompletableFuture<>();
+        final CompletableFuture<Thread> sender = new CompletableFuture<>();
+        context.nameResolver((NameResolverAgent)Proxy.newProxyInstance(
+            getClass().getClassLoader(), new Class<?>[]{NameResolverAgent.class}, (proxy, method, arguments) ->
+            {
+                if ("resolve".equals(method.getName()))
+                {
+                    resolver.complete(Thread.currentThread());
+                }
+                return method.invoke(DefaultNameResolver.INSTANCE, arguments);
+            }));
+        context.senderDutyCycleTracker(new DutyCycleTracker()
+        {
+            @Override
+            public void reportMeasurement(final long durationNs)
+            {
+                sender.complete(Thread.currentThread());
+            }
+        });
+        launch(isInvoked);
+
+        aeron.addPublication("aeron:udp?endpoint=localhost:" + port, 1);
+
+        assertNotEquals(sender.join(), resolver.join(), "a slow name server would stop the member");
+    }
+
+    @Test
+    void shouldReportNoWorkWhenThereIsNone()
+    {
+        context.nanoClock(() -> 0);
+        launch(true);
+        for (int i = 0; i < 10; i++)
+        {
+            driver.invoke();
+        }
+
+        assertEquals(0, driver.invoke(), "no thread would ever sleep");
+    }
+
+    @Test
+    void shouldGoOnWhenMoreStreamsEndAtOnceThanAeronsQueuesHold()
+    {
+        context.nanoClock(() -> nowNs).counterValuesBufferLength(2 << 20).publicationLingerTimeoutNs(0);
+        launch(true);
+        final long emptyLength = mappedLength();
+        for (int i = 0; i < 1100; i++)
+        {
+            aeron.addExclusivePublication(channel, 1);
+        }
+
+        aeron.close();
+        runUntil(() -> emptyLength == mappedLength());
+
+        assertEquals(emptyLength, mappedLength());
+    }
+
+    @Test
+    void shouldKeepABurstOfClientsWithinTheSharedMemory() throws Exception
+    {
+        final long limit = ClientStreams.lengthFor(2);
+        final ClientStreams streams = new ClientStreams(limit, 0, 1000, TERM_LENGTH, report -> {});
+        sockets.limitedBy(streams);
+        context.nanoClock(() -> nowNs);
+        launch(true);
+        aeron.addSubscription(channel, GroupStreams.CLIENTS);
+        final long emptyLength = mappedLength();
+        streams.onMembersStreams(emptyLength);
+        final long readyNs = nowNs + 100 * STEP_NS;
+        runUntil(() -> nowNs >= readyNs);
+
+        final int requestCount = 50;
+        try (DatagramChannel socket = DatagramChannel.open().bind(new InetSocketAddress("127.0.0.1", 0)))
+        {
+            final ByteBuffer datagram = ByteBuffer.allocateDirect(SetupFlyweight.HEADER_LENGTH);
+            final SetupFlyweight setup = new SetupFlyweight(datagram);
+            setup.streamId(GroupStreams.CLIENTS).termLength(TERM_LENGTH).mtuLength(1408)
+                .headerType(HeaderFlyweight.HDR_TYPE_SETUP).frameLength(SetupFlyweight.HEADER_LENGTH);
+            for (int id = 1; id <= requestCount; id++)
+            {
+                setup.sessionId(id);
+                socket.send(datagram.clear(), new InetSocketAddress("127.0.0.1", port));
+            }
+            runUntil(() -> requestCount <= streams.refusedCount() +
+                (mappedLength() - emptyLength) / TermLengths.streamLength(TERM_LENGTH));
+        }
+
+        final long room = limit - ClientStreams.lengthFor(0);
+        final long used = mappedLength() - emptyLength;
+        assertTrue(used > 0 && used <= room, used + " bytes of " + room);
+    }
+}
