@@ -13,6 +13,7 @@ import io.ukehi.internal.client.DriverSearch;
 import io.ukehi.internal.client.LinkSettings;
 import io.ukehi.internal.client.RequestPublisher;
 import io.ukehi.internal.client.ResponseAddress;
+import io.ukehi.internal.protocol.CommandLength;
 import io.ukehi.internal.settings.Setting;
 import io.ukehi.internal.settings.SettingList;
 import io.ukehi.internal.settings.Settings;
@@ -399,7 +400,7 @@ public final class ClientContext
     }
 
     public static final String MAX_COMMAND_LENGTH_PROP_NAME = "ukehi.client.max.command.length";
-    public static final int MAX_COMMAND_LENGTH_DEFAULT = 1024 * 1024 - 1024;
+    public static final int MAX_COMMAND_LENGTH_DEFAULT = CommandLength.DEFAULT;
     static final Setting<Long> MAX_COMMAND_LENGTH = ALL.size(
         MAX_COMMAND_LENGTH_PROP_NAME, MAX_COMMAND_LENGTH_DEFAULT, 1, MAX_COMMAND_LENGTH_LIMIT);
 

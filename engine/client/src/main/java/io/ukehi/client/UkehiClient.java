@@ -7,6 +7,7 @@ import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.internal.client.CommandHead;
 import io.ukehi.internal.client.LeaderFinder;
+import io.ukehi.internal.protocol.PushRequest;
 import io.ukehi.once.KeyedReply;
 import io.ukehi.once.RequestKey;
 import io.ukehi.once.Sender;
@@ -104,8 +105,6 @@ public final class UkehiClient implements AutoCloseable
     public static final long UNSUPPORTED = -10;
     /** The client has lost its sender's name, and {@link #sender()} throws the reason. The command was not sent. */
     public static final long NAME_LOST = -11;
-
-    private static final int MAX_FILTER = 8192;
 
     /** The state of a client. */
     public enum State
@@ -678,10 +677,11 @@ public final class UkehiClient implements AutoCloseable
     public PushSubscription subscribe(
         final long topic, final Position from, final int filterOffset, final byte[] filter, final PushListener listener)
     {
-        if (filterOffset < 0 || filterOffset > MAX_FILTER || filter.length > MAX_FILTER)
+        final int max = PushRequest.MAX_FILTER_LENGTH;
+        if (filterOffset < 0 || filterOffset > max || filter.length > max)
         {
-            throw new IllegalArgumentException("a filter has 0 to " + MAX_FILTER + " bytes, at an offset within 0.." +
-                MAX_FILTER + ": " + filter.length + " bytes at " + filterOffset);
+            throw new IllegalArgumentException("a filter has 0 to " + max + " bytes, at an offset within 0.." + max +
+                ": " + filter.length + " bytes at " + filterOffset);
         }
         return core.pushes.toTopic(topic, from, filterOffset, filter, listener);
     }

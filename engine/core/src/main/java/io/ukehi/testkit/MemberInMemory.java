@@ -9,6 +9,7 @@ import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.log.HardStateFile;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.SegmentedLog;
+import io.ukehi.internal.protocol.CommandLength;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.DoubtStore;
 import io.ukehi.internal.raft.KeyTerms;
@@ -65,7 +66,7 @@ final class MemberInMemory<M extends StateMachine> implements ReplicaListener
      * Recorded histories depend on this number, so it must never change.
      */
     private static final long TIMER_WINDOW_NS = TimeUnit.MILLISECONDS.toNanos(10);
-    private static final int MAX_LENGTH = 1023 * 1024;
+    private static final int MAX_LENGTH = CommandLength.DEFAULT;
     private static final int HEADER_LENGTH = SessionCommandEntryEncoder.BLOCK_LENGTH;
     private static final long QUERY_CLIENT_ID = 1;
     /** The default retention of a node. */

@@ -10,6 +10,7 @@ import io.ukehi.internal.archive.ArchivePolicy;
 import io.ukehi.internal.events.ErrorPrinter;
 import io.ukehi.internal.http.HttpAddress;
 import io.ukehi.internal.os.FreePorts;
+import io.ukehi.internal.protocol.CommandLength;
 import io.ukehi.internal.replica.ReplicaLimits;
 import io.ukehi.internal.replica.SessionLimits;
 import io.ukehi.internal.replica.SnapshotPolicy;
@@ -301,7 +302,7 @@ public final class NodeContext
     }
 
     /** The default for the longest command and the longest reply, in bytes. The key-value store needs this length. */
-    public static final int MAX_LENGTH_DEFAULT = 1024 * 1024 - 1024;
+    public static final int MAX_LENGTH_DEFAULT = CommandLength.DEFAULT;
 
     /** Longest header of a message with a command, a reply or entries. */
     static final int MESSAGE_OVERHEAD = 1024;

@@ -1,5 +1,6 @@
 package io.ukehi.kv;
 
+import io.ukehi.internal.protocol.CommandLength;
 import io.ukehi.internal.table.TreeRecord;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -127,7 +128,7 @@ public final class KvCodec
     public static final int MAX_KEY_LENGTH = TreeRecord.MAX_KEY_LENGTH;
 
     /** Longest command and longest reply in bytes: 1 MiB less room for headers. */
-    public static final int MAX_COMMAND_LENGTH = 1024 * 1024 - 1024;
+    public static final int MAX_COMMAND_LENGTH = CommandLength.DEFAULT;
 
     /** As {@link #MAX_COMMAND_LENGTH}: a node that serves the store needs replies of this length. */
     public static final int MAX_REPLY_LENGTH = MAX_COMMAND_LENGTH;

@@ -1,6 +1,7 @@
 package io.ukehi.typed;
 
 import io.ukehi.internal.bounded.ShortCopy;
+import io.ukehi.internal.protocol.CommandLength;
 import io.ukehi.records.Codec;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.Services;
@@ -18,7 +19,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class Encoder
 {
     /** No setting lowers this limit, so all members refuse the same replies. */
-    static final int MAX_REPLY_LENGTH = 1023 * 1024;
+    static final int MAX_REPLY_LENGTH = CommandLength.DEFAULT;
 
     private static final Refused TOO_LONG = new Refused(Reason.REPLY_TOO_LONG, "");
 

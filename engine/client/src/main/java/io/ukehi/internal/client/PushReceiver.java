@@ -1,5 +1,13 @@
 package io.ukehi.internal.client;
 
+import static io.ukehi.internal.protocol.PushRequest.FILTER_FIELD;
+import static io.ukehi.internal.protocol.PushRequest.FILTER_OFFSET_FIELD;
+import static io.ukehi.internal.protocol.PushRequest.ID_FIELD;
+import static io.ukehi.internal.protocol.PushRequest.KIND_FIELD;
+import static io.ukehi.internal.protocol.PushRequest.SESSION;
+import static io.ukehi.internal.protocol.PushRequest.TOPIC;
+import static io.ukehi.internal.protocol.PushRequest.TOPIC_AT_INDEX;
+import static io.ukehi.internal.protocol.PushRequest.TOPIC_WITH_PROGRESS;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.ukehi.codecs.client.PushRecordDecoder;
@@ -21,20 +29,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class PushReceiver implements PushSubscription, StreamReceiver.Handler
 {
-    /** The messages to a session. */
-    static final int SESSION = 1;
-
-    /** The messages of a topic. */
-    static final int TOPIC = 2;
-
-    /** Asks for the number of a topic's first message from an index of the log on. */
-    private static final int TOPIC_SINCE = 3;
-
-    /** The messages of a topic, and records with the number 0 that say up to which index all have come. */
-    private static final int TOPIC_WITH_PROGRESS = 4;
-
     private static final int WINDOW_LENGTH = 256 * 1024;
-    private static final int HEAD_LENGTH = 16;
     /** Requests without an answer, after which a member counts as one that knows no subscriptions. */
     private static final int MAX_UNANSWERED = 4;
 
@@ -100,10 +95,10 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
         firstIndex = sinceIndex;
         isProgressWanted = 0 != nextIndex;
         receiver = new StreamReceiver(SourceKind.PUSH, (long)ordinal << Integer.SIZE, WINDOW_LENGTH, intervalNs, this);
-        source = new UnsafeBuffer(new byte[HEAD_LENGTH + filter.length]);
-        source.putInt(Integer.BYTES, filterOffset, LITTLE_ENDIAN);
-        source.putLong(2 * Integer.BYTES, id, LITTLE_ENDIAN);
-        source.putBytes(HEAD_LENGTH, filter);
+        source = new UnsafeBuffer(new byte[FILTER_FIELD + filter.length]);
+        source.putInt(FILTER_OFFSET_FIELD, filterOffset, LITTLE_ENDIAN);
+        source.putLong(ID_FIELD, id, LITTLE_ENDIAN);
+        source.putBytes(FILTER_FIELD, filter);
     }
 
     private void subscribe(final long now)
@@ -111,7 +106,7 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
         nowNs = now;
         subscribedNs = now;
         final int ofTopic = !isProgressWanted || isProgressRefused ? TOPIC : TOPIC_WITH_PROGRESS;
-        source.putInt(0, isOfSession ? SESSION : 0 == sinceIndex ? ofTopic : TOPIC_SINCE, LITTLE_ENDIAN);
+        source.putInt(KIND_FIELD, isOfSession ? SESSION : 0 == sinceIndex ? ofTopic : TOPIC_AT_INDEX, LITTLE_ENDIAN);
         receiver.subscribe(link, 0 == sinceIndex ? next : sinceIndex, source, now);
     }
 
@@ -129,7 +124,7 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
         {
             // The messages of another session begin with 1.
             sessionId = newSessionId;
-            source.putLong(2 * Integer.BYTES, sessionId, LITTLE_ENDIAN);
+            source.putLong(ID_FIELD, sessionId, LITTLE_ENDIAN);
             next = 1;
             connects = 0;
             receiver.end();
@@ -227,7 +222,7 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
             tellOtherHistory();
             return;
         }
-        if (StreamCode.UNSUPPORTED == code && TOPIC_WITH_PROGRESS == source.getInt(0, LITTLE_ENDIAN))
+        if (StreamCode.UNSUPPORTED == code && TOPIC_WITH_PROGRESS == source.getInt(KIND_FIELD, LITTLE_ENDIAN))
         {
             isProgressRefused = true;
             subscribe(nowNs);
@@ -272,7 +267,7 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
     private void tellOtherHistory()
     {
         close();
-        tell(() -> listener.onOtherHistory(source.getLong(2 * Integer.BYTES, LITTLE_ENDIAN), position()));
+        tell(() -> listener.onOtherHistory(source.getLong(ID_FIELD, LITTLE_ENDIAN), position()));
     }
 
     private void tell(final Runnable call)

@@ -1,6 +1,7 @@
 package io.ukehi.internal.client;
 
 import io.ukehi.codecs.client.StreamDataDecoder;
+import io.ukehi.internal.protocol.PushRequest;
 import io.ukehi.push.Position;
 import io.ukehi.push.PushListener;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ public final class PushSubscriptions
         {
             ofSession.close();
         }
-        ofSession = add(PushReceiver.SESSION, 0, Position.FIRST, 0, new byte[0], listener);
+        ofSession = add(PushRequest.SESSION, 0, Position.FIRST, 0, new byte[0], listener);
         return ofSession;
     }
 
@@ -58,7 +59,7 @@ public final class PushSubscriptions
     {
         // A program may store the position before it polls.
         final Position named = 0 == from.history() ? new Position(identity, from.index(), from.number()) : from;
-        return add(PushReceiver.TOPIC, topic, named, filterOffset, filter, listener);
+        return add(PushRequest.TOPIC, topic, named, filterOffset, filter, listener);
     }
 
     /** Sets the identity of the leader's cluster; 0 if it has none, or there is no leader. */

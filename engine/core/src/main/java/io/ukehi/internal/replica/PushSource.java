@@ -2,6 +2,7 @@ package io.ukehi.internal.replica;
 
 import io.ukehi.codecs.client.PushRecordEncoder;
 import io.ukehi.codecs.client.StreamCode;
+import io.ukehi.internal.protocol.PushRequest;
 import io.ukehi.internal.statemachine.PushPacing;
 import io.ukehi.internal.statemachine.PushReader;
 import io.ukehi.internal.statemachine.PushSearch;
@@ -13,38 +14,24 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import static io.ukehi.internal.protocol.PushRequest.FILTER_FIELD;
+import static io.ukehi.internal.protocol.PushRequest.FILTER_OFFSET_FIELD;
+import static io.ukehi.internal.protocol.PushRequest.ID_FIELD;
+import static io.ukehi.internal.protocol.PushRequest.KIND_FIELD;
+import static io.ukehi.internal.protocol.PushRequest.MAX_FILTER_LENGTH;
+import static io.ukehi.internal.protocol.PushRequest.SESSION;
+import static io.ukehi.internal.protocol.PushRequest.TOPIC_AT_INDEX;
+import static io.ukehi.internal.protocol.PushRequest.TOPIC_WITH_PROGRESS;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * The messages of the state machine to a session, or of a topic. A position is the number of a message; 0 means the
- * next one that is sent. What the client sends with its Subscribe says which messages it wants:
- * <pre>
- *   0        4               8            16
- *  +--------+---------------+------------+-------- - -+
- *  |  kind  | filter offset |     id     |   filter   |
- *  |  i32   |      i32      |    i64     |            |
- *  +--------+---------------+------------+-------- - -+
- *
- *   kind 1  to the session with this id, which must be the client's own
- *        2  of the topic with this id
- *        3  none: the position is an index of the log. The node ends the subscription with the number of the first
- *           message of the topic that this entry or a later one has caused; or, as a position that is gone, with the
- *           index from which on it has all messages
- *        4  as 2, and each piece ends with a record of progress: it has the number 0, and all wanted messages from
- *           before its index are sent. So the client knows where an entry's messages end, and how far a quiet filter is
- * </pre>
- * Only messages that have the filter's bytes at its offset are sent. Duty-cycle thread; allocates when a client
- * subscribes, and for a message that is longer than all before.
+ * next one that is sent. The client's {@link PushRequest} says which messages it wants.
+ * <p>
+ * Duty-cycle thread; allocates when a client subscribes, and for a message that is longer than all before.
  */
 public final class PushSource implements StreamSource
 {
-    private static final int SESSION = 1;
-    private static final int TOPIC = 2;
-    private static final int TOPIC_AT_INDEX = 3;
-    private static final int TOPIC_WITH_PROGRESS = 4;
-    private static final int FILTER_OFFSET = 16;
-    /** Longest filter in bytes. */
-    private static final int MAX_FILTER_LENGTH = 8192;
     /** A client asks once a second, so a subscription that has been silent for longer is probably left over. */
     private static final long IN_USE_NS = 2_000_000_000L;
 
@@ -91,20 +78,20 @@ public final class PushSource implements StreamSource
     public StreamCode onSubscribe(
         final StreamSubscription subscription, final DirectBuffer buffer, final int offset, final int length)
     {
-        if (length < FILTER_OFFSET || length > FILTER_OFFSET + MAX_FILTER_LENGTH)
+        if (length < FILTER_FIELD || length > FILTER_FIELD + MAX_FILTER_LENGTH)
         {
             return StreamCode.UNSUPPORTED;
         }
-        final int kind = buffer.getInt(offset, LITTLE_ENDIAN);
-        final int filterOffset = buffer.getInt(offset + Integer.BYTES, LITTLE_ENDIAN);
+        final int kind = buffer.getInt(offset + KIND_FIELD, LITTLE_ENDIAN);
+        final int filterOffset = buffer.getInt(offset + FILTER_OFFSET_FIELD, LITTLE_ENDIAN);
         if (kind < SESSION || kind > TOPIC_WITH_PROGRESS || filterOffset < 0 || filterOffset > MAX_FILTER_LENGTH)
         {
             return StreamCode.UNSUPPORTED;
         }
-        final byte[] filter = new byte[length - FILTER_OFFSET];
-        buffer.getBytes(offset + FILTER_OFFSET, filter);
+        final byte[] filter = new byte[length - FILTER_FIELD];
+        buffer.getBytes(offset + FILTER_FIELD, filter);
         subscription.state = new Wanted(
-            kind, buffer.getLong(offset + 2 * Integer.BYTES, LITTLE_ENDIAN), filterOffset, new UnsafeBuffer(filter));
+            kind, buffer.getLong(offset + ID_FIELD, LITTLE_ENDIAN), filterOffset, new UnsafeBuffer(filter));
         return StreamCode.DATA;
     }
 

@@ -1,0 +1,2 @@
+/** The limits and layouts that clients and members share beyond the SBE schemas. */
+package io.ukehi.internal.protocol;
