@@ -36,20 +36,39 @@ public final class DoubtFile implements DoubtStore, AutoCloseable
     /** Instead of an index: no bound is known. */
     public static final long UNBOUNDED = Long.MAX_VALUE;
 
-    /** Why a node is in doubt. The file stores the ordinal plus one. */
+    /** Why a node is in doubt. The file stores the code. */
     public enum Reason
     {
         /** Durable data was damaged. */
-        DAMAGE,
+        DAMAGE(1),
 
         /** The machine stopped after the node had acknowledged entries without an fsync ({@link Durability#ASYNC}). */
-        UNFORCED_TAIL,
+        UNFORCED_TAIL(2),
 
         /** The directory is new. Only the other members know whether the member had an earlier one. */
-        NEW_DIRECTORY,
+        NEW_DIRECTORY(3),
 
         /** The directory is an older copy of itself: other members know a later run on it. */
-        OLDER_COPY
+        OLDER_COPY(4);
+
+        private final int code;
+
+        Reason(final int code)
+        {
+            this.code = code;
+        }
+
+        private static Reason of(final int code)
+        {
+            for (final Reason reason : values())
+            {
+                if (reason.code == code)
+                {
+                    return reason;
+                }
+            }
+            throw new IllegalStateException("the file of doubt has the reason " + code + ", which this release lacks");
+        }
     }
 
     /**
@@ -158,7 +177,7 @@ public final class DoubtFile implements DoubtStore, AutoCloseable
     /** The reason, the first one if there were several; null if there is no doubt. */
     public Reason reason()
     {
-        return 0 == doubtfulTo() ? null : Reason.values()[file.record.getInt(REASON_OFFSET, LITTLE_ENDIAN) - 1];
+        return 0 == doubtfulTo() ? null : Reason.of(file.record.getInt(REASON_OFFSET, LITTLE_ENDIAN));
     }
 
     @Override
@@ -210,7 +229,7 @@ public final class DoubtFile implements DoubtStore, AutoCloseable
     {
         record.putLong(INDEX_OFFSET, index, LITTLE_ENDIAN);
         record.putLong(TERM_OFFSET, term, LITTLE_ENDIAN);
-        record.putInt(REASON_OFFSET, null == reason ? 0 : reason.ordinal() + 1, LITTLE_ENDIAN);
+        record.putInt(REASON_OFFSET, null == reason ? 0 : reason.code, LITTLE_ENDIAN);
     }
 
     @Override

@@ -25,13 +25,10 @@ import io.ukehi.internal.aeron.stream.AsyncPublication;
 import io.ukehi.internal.aeron.stream.DropReason;
 import io.ukehi.internal.aeron.stream.Envelope;
 import io.ukehi.internal.assertion.Invariant;
-import io.ukehi.internal.raft.AckKind;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.Introduction;
 import io.ukehi.internal.raft.Message;
 import io.ukehi.internal.raft.PeerHandler;
-import io.ukehi.internal.raft.SnapshotStatus;
-import io.ukehi.internal.raft.VoteKind;
 import org.agrona.DirectBuffer;
 
 /**
@@ -64,11 +61,6 @@ public final class PeerAdapter implements FragmentHandler
     private static final int FROM_ID_OFFSET = TimeoutNowDecoder.fromIdEncodingOffset();
     private static final int TO_ID_OFFSET = TimeoutNowDecoder.toIdEncodingOffset();
     private static final int TERM_OFFSET = TimeoutNowDecoder.termEncodingOffset();
-
-    private static final VoteKind[] VOTE_KINDS = VoteKind.values();
-    private static final Message.Type[] TYPES = Message.Type.values();
-    private static final AckKind[] ACK_KINDS = AckKind.values();
-    private static final SnapshotStatus[] SNAPSHOT_STATUSES = SnapshotStatus.values();
 
     private final int nodeId;
     private int[] senderIds;
@@ -186,8 +178,7 @@ public final class PeerAdapter implements FragmentHandler
         {
             return DropReason.UNKNOWN_SENDER;
         }
-        // The types have the order of their templates, and an introduction has no type.
-        message.type = TYPES[templateId - (templateId < IntroductionDecoder.TEMPLATE_ID ? 1 : 2)];
+        message.type = PeerCodes.typeOf(templateId);
         message.term = buffer.getLong(blockOffset + TERM_OFFSET, MessageHeaderDecoder.BYTE_ORDER);
         message.body(buffer, blockOffset + blockLength, 0);
         if (!decode(buffer, blockOffset, blockLength, envelope.version()))
@@ -304,158 +295,150 @@ public final class PeerAdapter implements FragmentHandler
     /** Reads the fields of a message's type. Returns false if one has a value that this version does not know. */
     private boolean decode(final DirectBuffer buffer, final int offset, final int blockLength, final int version)
     {
-        switch (message.type)
+        return switch (message.type)
         {
-            case VOTE_REQUEST ->
-            {
-                voteRequest.wrap(buffer, offset, blockLength, version);
-                message.lastIndex = voteRequest.lastLogIndex();
-                message.lastTerm = voteRequest.lastLogTerm();
-                message.voteKind = valueOf(VOTE_KINDS, voteRequest.kindRaw());
-                return null != message.voteKind;
-            }
-            case VOTE_REPLY ->
-            {
-                voteReply.wrap(buffer, offset, blockLength, version);
-                message.requestTerm = voteReply.requestTerm();
-                message.voteKind = valueOf(VOTE_KINDS, voteReply.kindRaw());
-                message.isGranted = Flag.YES.value() == voteReply.grantedRaw();
-                return null != message.voteKind && voteReply.grantedRaw() <= Flag.YES.value();
-            }
-            case APPEND ->
-            {
-                append.wrap(buffer, offset, blockLength, version);
-                message.sequence = append.sequence();
-                message.prevIndex = append.prevIndex();
-                message.prevTerm = append.prevTerm();
-                message.commitIndex = append.commitIndex();
-                message.length = append.framesLength();
-            }
-            case ACK ->
-            {
-                ack.wrap(buffer, offset, blockLength, version);
-                message.sequence = ack.sequence();
-                message.heartbeatSequence = ack.heartbeatSequence();
-                message.runId = ack.runId();
-                message.matchIndex = ack.matchIndex();
-                message.lastIndex = ack.lastIndex();
-                message.conflictIndex = ack.conflictIndex();
-                message.conflictTerm = ack.conflictTerm();
-                message.ackKind = valueOf(ACK_KINDS, ack.kindRaw());
-                return null != message.ackKind;
-            }
-            case HEARTBEAT ->
-            {
-                heartbeat.wrap(buffer, offset, blockLength, version);
-                message.sequence = heartbeat.sequence();
-                message.commitIndex = heartbeat.commitIndex();
-            }
-            case TIMEOUT_NOW ->
-            {
-            }
-            case READ_INDEX_REQUEST, READ_INDEX_REPLY, REPAIR_REQUEST, REPAIR_REPLY ->
-                decodeRequestOrReply(buffer, offset, blockLength, version);
+            case VOTE_REQUEST -> decode(voteRequest.wrap(buffer, offset, blockLength, version));
+            case VOTE_REPLY -> decode(voteReply.wrap(buffer, offset, blockLength, version));
+            case APPEND -> decode(append.wrap(buffer, offset, blockLength, version));
+            case ACK -> decode(ack.wrap(buffer, offset, blockLength, version));
+            case HEARTBEAT -> decode(heartbeat.wrap(buffer, offset, blockLength, version));
+            case TIMEOUT_NOW -> true;
+            case READ_INDEX_REQUEST -> decode(readIndexRequest.wrap(buffer, offset, blockLength, version));
+            case READ_INDEX_REPLY -> decode(readIndexReply.wrap(buffer, offset, blockLength, version));
+            case REPAIR_REQUEST -> decode(repairRequest.wrap(buffer, offset, blockLength, version));
+            case REPAIR_REPLY -> decode(repairReply.wrap(buffer, offset, blockLength, version));
+            case SNAPSHOT_OFFER -> decode(snapshotOffer.wrap(buffer, offset, blockLength, version));
+            case SNAPSHOT_CHUNK -> decode(snapshotChunk.wrap(buffer, offset, blockLength, version));
+            case SNAPSHOT_STATUS -> decode(snapshotStatus.wrap(buffer, offset, blockLength, version));
+            case SNAPSHOT_DIGEST -> decode(snapshotDigest.wrap(buffer, offset, blockLength, version));
             case CHECK_REPORT -> decode(checkReport.wrap(buffer, offset, blockLength, version));
             case DIGEST_TRAIL -> decode(digestTrail.wrap(buffer, offset, blockLength, version));
-            default ->
-            {
-                return decodeSnapshotMessage(buffer, offset, blockLength, version);
-            }
-        }
+        };
+    }
+
+    private boolean decode(final VoteRequestDecoder decoder)
+    {
+        message.lastIndex = decoder.lastLogIndex();
+        message.lastTerm = decoder.lastLogTerm();
+        message.voteKind = PeerCodes.voteKindOf(decoder.kindRaw());
+        return null != message.voteKind;
+    }
+
+    private boolean decode(final VoteReplyDecoder decoder)
+    {
+        message.requestTerm = decoder.requestTerm();
+        message.voteKind = PeerCodes.voteKindOf(decoder.kindRaw());
+        message.isGranted = Flag.YES.value() == decoder.grantedRaw();
+        return null != message.voteKind && decoder.grantedRaw() <= Flag.YES.value();
+    }
+
+    private boolean decode(final AppendDecoder decoder)
+    {
+        message.sequence = decoder.sequence();
+        message.prevIndex = decoder.prevIndex();
+        message.prevTerm = decoder.prevTerm();
+        message.commitIndex = decoder.commitIndex();
+        message.length = decoder.framesLength();
         return true;
     }
 
-    private void decode(final CheckReportDecoder report)
+    private boolean decode(final AckDecoder decoder)
     {
-        message.commitIndex = report.commitIndex();
-        message.index = report.wantedIndex();
-        message.length = report.length();
+        message.sequence = decoder.sequence();
+        message.heartbeatSequence = decoder.heartbeatSequence();
+        message.runId = decoder.runId();
+        message.matchIndex = decoder.matchIndex();
+        message.lastIndex = decoder.lastIndex();
+        message.conflictIndex = decoder.conflictIndex();
+        message.conflictTerm = decoder.conflictTerm();
+        message.ackKind = PeerCodes.ackKindOf(decoder.kindRaw());
+        return null != message.ackKind;
     }
 
-    private void decode(final DigestTrailDecoder trail)
+    private boolean decode(final HeartbeatDecoder decoder)
     {
-        message.fromIndex = trail.fromIndex();
-        message.toIndex = trail.toIndex();
-        message.length = trail.length();
-    }
-
-    private void decodeRequestOrReply(
-        final DirectBuffer buffer, final int offset, final int blockLength, final int version)
-    {
-        switch (message.type)
-        {
-            case READ_INDEX_REQUEST ->
-            {
-                readIndexRequest.wrap(buffer, offset, blockLength, version);
-                message.requestId = readIndexRequest.requestId();
-                message.runId = readIndexRequest.runId();
-            }
-            case READ_INDEX_REPLY ->
-            {
-                readIndexReply.wrap(buffer, offset, blockLength, version);
-                message.requestId = readIndexReply.requestId();
-                message.runId = readIndexReply.runId();
-                message.index = readIndexReply.index();
-            }
-            case REPAIR_REQUEST ->
-            {
-                repairRequest.wrap(buffer, offset, blockLength, version);
-                message.runId = repairRequest.runId();
-                message.fromIndex = repairRequest.fromIndex();
-                message.toIndex = repairRequest.toIndex();
-            }
-            default ->
-            {
-                repairReply.wrap(buffer, offset, blockLength, version);
-                message.runId = repairReply.runId();
-                message.lastIndex = repairReply.leaderLastIndex();
-                message.length = repairReply.framesLength();
-            }
-        }
-    }
-
-    /** Returns false if a field has a value that this version does not know. */
-    private boolean decodeSnapshotMessage(
-        final DirectBuffer buffer, final int offset, final int blockLength, final int version)
-    {
-        switch (message.type)
-        {
-            case SNAPSHOT_OFFER ->
-            {
-                snapshotOffer.wrap(buffer, offset, blockLength, version);
-                message.attempt = snapshotOffer.attempt();
-                message.length = snapshotOffer.length();
-            }
-            case SNAPSHOT_CHUNK ->
-            {
-                snapshotChunk.wrap(buffer, offset, blockLength, version);
-                message.attempt = snapshotChunk.attempt();
-                message.chunk = snapshotChunk.chunk();
-                message.length = snapshotChunk.length();
-            }
-            case SNAPSHOT_STATUS ->
-            {
-                snapshotStatus.wrap(buffer, offset, blockLength, version);
-                message.attempt = snapshotStatus.attempt();
-                message.index = snapshotStatus.index();
-                message.chunk = snapshotStatus.chunk();
-                message.chunkLimit = snapshotStatus.chunkLimit();
-                message.snapshotStatus = valueOf(SNAPSHOT_STATUSES, snapshotStatus.kindRaw());
-                return null != message.snapshotStatus;
-            }
-            default ->
-            {
-                snapshotDigest.wrap(buffer, offset, blockLength, version);
-                message.index = snapshotDigest.index();
-                message.digest = snapshotDigest.digest();
-            }
-        }
+        message.sequence = decoder.sequence();
+        message.commitIndex = decoder.commitIndex();
         return true;
     }
 
-    private static <T> T valueOf(final T[] values, final int raw)
+    private boolean decode(final ReadIndexRequestDecoder decoder)
     {
-        return raw < values.length ? values[raw] : null;
+        message.requestId = decoder.requestId();
+        message.runId = decoder.runId();
+        return true;
+    }
+
+    private boolean decode(final ReadIndexReplyDecoder decoder)
+    {
+        message.requestId = decoder.requestId();
+        message.runId = decoder.runId();
+        message.index = decoder.index();
+        return true;
+    }
+
+    private boolean decode(final RepairRequestDecoder decoder)
+    {
+        message.runId = decoder.runId();
+        message.fromIndex = decoder.fromIndex();
+        message.toIndex = decoder.toIndex();
+        return true;
+    }
+
+    private boolean decode(final RepairReplyDecoder decoder)
+    {
+        message.runId = decoder.runId();
+        message.lastIndex = decoder.leaderLastIndex();
+        message.length = decoder.framesLength();
+        return true;
+    }
+
+    private boolean decode(final SnapshotOfferDecoder decoder)
+    {
+        message.attempt = decoder.attempt();
+        message.length = decoder.length();
+        return true;
+    }
+
+    private boolean decode(final SnapshotChunkDecoder decoder)
+    {
+        message.attempt = decoder.attempt();
+        message.chunk = decoder.chunk();
+        message.length = decoder.length();
+        return true;
+    }
+
+    private boolean decode(final SnapshotStatusDecoder decoder)
+    {
+        message.attempt = decoder.attempt();
+        message.index = decoder.index();
+        message.chunk = decoder.chunk();
+        message.chunkLimit = decoder.chunkLimit();
+        message.snapshotStatus = PeerCodes.snapshotStatusOf(decoder.kindRaw());
+        return null != message.snapshotStatus;
+    }
+
+    private boolean decode(final SnapshotDigestDecoder decoder)
+    {
+        message.index = decoder.index();
+        message.digest = decoder.digest();
+        return true;
+    }
+
+    private boolean decode(final CheckReportDecoder decoder)
+    {
+        message.commitIndex = decoder.commitIndex();
+        message.index = decoder.wantedIndex();
+        message.length = decoder.length();
+        return true;
+    }
+
+    private boolean decode(final DigestTrailDecoder decoder)
+    {
+        message.fromIndex = decoder.fromIndex();
+        message.toIndex = decoder.toIndex();
+        message.length = decoder.length();
+        return true;
     }
 
     /** Checks that the data after a block has the stated length. */

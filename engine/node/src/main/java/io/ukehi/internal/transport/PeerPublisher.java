@@ -1,7 +1,6 @@
 package io.ukehi.internal.transport;
 
 import io.ukehi.codecs.peer.AckEncoder;
-import io.ukehi.codecs.peer.AckKind;
 import io.ukehi.codecs.peer.AppendEncoder;
 import io.ukehi.codecs.peer.CheckReportEncoder;
 import io.ukehi.codecs.peer.DigestTrailEncoder;
@@ -17,9 +16,7 @@ import io.ukehi.codecs.peer.SnapshotChunkEncoder;
 import io.ukehi.codecs.peer.SnapshotDigestEncoder;
 import io.ukehi.codecs.peer.SnapshotOfferEncoder;
 import io.ukehi.codecs.peer.SnapshotStatusEncoder;
-import io.ukehi.codecs.peer.SnapshotStatusKind;
 import io.ukehi.codecs.peer.TimeoutNowEncoder;
-import io.ukehi.codecs.peer.VoteKind;
 import io.ukehi.codecs.peer.VoteReplyEncoder;
 import io.ukehi.codecs.peer.VoteRequestEncoder;
 import io.ukehi.internal.aeron.stream.MessageSeal;
@@ -125,63 +122,148 @@ public final class PeerPublisher implements PeerSender
     {
         return switch (message.type)
         {
-            case VOTE_REQUEST -> voteRequest.wrapAndApplyHeader(buffer, 0, header)
-                .lastLogIndex(message.lastIndex)
-                .lastLogTerm(message.lastTerm)
-                .kind(VoteKind.get((short)message.voteKind.ordinal()))
-                .sbeBlockLength();
-            case VOTE_REPLY -> voteReply.wrapAndApplyHeader(buffer, 0, header)
-                .requestTerm(message.requestTerm)
-                .kind(VoteKind.get((short)message.voteKind.ordinal()))
-                .granted(flag(message.isGranted))
-                .sbeBlockLength();
-            case APPEND -> append.wrapAndApplyHeader(buffer, 0, header)
-                .sequence(message.sequence)
-                .prevIndex(message.prevIndex)
-                .prevTerm(message.prevTerm)
-                .commitIndex(message.commitIndex)
-                .framesLength(message.length)
-                .reserved(0)
-                .sbeBlockLength();
-            case ACK -> ack.wrapAndApplyHeader(buffer, 0, header)
-                .sequence(message.sequence)
-                .heartbeatSequence(message.heartbeatSequence)
-                .runId(message.runId)
-                .matchIndex(message.matchIndex)
-                .lastIndex(message.lastIndex)
-                .conflictIndex(message.conflictIndex)
-                .conflictTerm(message.conflictTerm)
-                .kind(AckKind.get((short)message.ackKind.ordinal()))
-                .sbeBlockLength();
-            case HEARTBEAT -> heartbeat.wrapAndApplyHeader(buffer, 0, header)
-                .sequence(message.sequence)
-                .commitIndex(message.commitIndex)
-                .sbeBlockLength();
+            case VOTE_REQUEST -> encodeVoteRequest(message);
+            case VOTE_REPLY -> encodeVoteReply(message);
+            case APPEND -> encodeAppend(message);
+            case ACK -> encodeAck(message);
+            case HEARTBEAT -> encodeHeartbeat(message);
             case TIMEOUT_NOW -> address.wrapAndApplyHeader(buffer, 0, header).sbeBlockLength();
-            case READ_INDEX_REQUEST -> readIndexRequest.wrapAndApplyHeader(buffer, 0, header)
-                .requestId(message.requestId)
-                .runId(message.runId)
-                .sbeBlockLength();
-            case READ_INDEX_REPLY -> readIndexReply.wrapAndApplyHeader(buffer, 0, header)
-                .requestId(message.requestId)
-                .runId(message.runId)
-                .index(message.index)
-                .sbeBlockLength();
-            case REPAIR_REQUEST -> repairRequest.wrapAndApplyHeader(buffer, 0, header)
-                .runId(message.runId)
-                .fromIndex(message.fromIndex)
-                .toIndex(message.toIndex)
-                .sbeBlockLength();
-            case REPAIR_REPLY -> repairReply.wrapAndApplyHeader(buffer, 0, header)
-                .runId(message.runId)
-                .leaderLastIndex(message.lastIndex)
-                .framesLength(message.length)
-                .reserved(0)
-                .sbeBlockLength();
+            case READ_INDEX_REQUEST -> encodeReadIndexRequest(message);
+            case READ_INDEX_REPLY -> encodeReadIndexReply(message);
+            case REPAIR_REQUEST -> encodeRepairRequest(message);
+            case REPAIR_REPLY -> encodeRepairReply(message);
+            case SNAPSHOT_OFFER -> encodeSnapshotOffer(message);
+            case SNAPSHOT_CHUNK -> encodeSnapshotChunk(message);
+            case SNAPSHOT_STATUS -> encodeSnapshotStatus(message);
+            case SNAPSHOT_DIGEST -> encodeSnapshotDigest(message);
             case CHECK_REPORT -> encodeCheckReport(message);
             case DIGEST_TRAIL -> encodeDigestTrail(message);
-            case SNAPSHOT_OFFER, SNAPSHOT_CHUNK, SNAPSHOT_STATUS, SNAPSHOT_DIGEST -> encodeSnapshotMessage(message);
         };
+    }
+
+    private int encodeVoteRequest(final Message message)
+    {
+        return voteRequest.wrapAndApplyHeader(buffer, 0, header)
+            .lastLogIndex(message.lastIndex)
+            .lastLogTerm(message.lastTerm)
+            .kind(PeerCodes.of(message.voteKind))
+            .sbeBlockLength();
+    }
+
+    private int encodeVoteReply(final Message message)
+    {
+        return voteReply.wrapAndApplyHeader(buffer, 0, header)
+            .requestTerm(message.requestTerm)
+            .kind(PeerCodes.of(message.voteKind))
+            .granted(flag(message.isGranted))
+            .sbeBlockLength();
+    }
+
+    private int encodeAppend(final Message message)
+    {
+        return append.wrapAndApplyHeader(buffer, 0, header)
+            .sequence(message.sequence)
+            .prevIndex(message.prevIndex)
+            .prevTerm(message.prevTerm)
+            .commitIndex(message.commitIndex)
+            .framesLength(message.length)
+            .reserved(0)
+            .sbeBlockLength();
+    }
+
+    private int encodeAck(final Message message)
+    {
+        return ack.wrapAndApplyHeader(buffer, 0, header)
+            .sequence(message.sequence)
+            .heartbeatSequence(message.heartbeatSequence)
+            .runId(message.runId)
+            .matchIndex(message.matchIndex)
+            .lastIndex(message.lastIndex)
+            .conflictIndex(message.conflictIndex)
+            .conflictTerm(message.conflictTerm)
+            .kind(PeerCodes.of(message.ackKind))
+            .sbeBlockLength();
+    }
+
+    private int encodeHeartbeat(final Message message)
+    {
+        return heartbeat.wrapAndApplyHeader(buffer, 0, header)
+            .sequence(message.sequence)
+            .commitIndex(message.commitIndex)
+            .sbeBlockLength();
+    }
+
+    private int encodeReadIndexRequest(final Message message)
+    {
+        return readIndexRequest.wrapAndApplyHeader(buffer, 0, header)
+            .requestId(message.requestId)
+            .runId(message.runId)
+            .sbeBlockLength();
+    }
+
+    private int encodeReadIndexReply(final Message message)
+    {
+        return readIndexReply.wrapAndApplyHeader(buffer, 0, header)
+            .requestId(message.requestId)
+            .runId(message.runId)
+            .index(message.index)
+            .sbeBlockLength();
+    }
+
+    private int encodeRepairRequest(final Message message)
+    {
+        return repairRequest.wrapAndApplyHeader(buffer, 0, header)
+            .runId(message.runId)
+            .fromIndex(message.fromIndex)
+            .toIndex(message.toIndex)
+            .sbeBlockLength();
+    }
+
+    private int encodeRepairReply(final Message message)
+    {
+        return repairReply.wrapAndApplyHeader(buffer, 0, header)
+            .runId(message.runId)
+            .leaderLastIndex(message.lastIndex)
+            .framesLength(message.length)
+            .reserved(0)
+            .sbeBlockLength();
+    }
+
+    private int encodeSnapshotOffer(final Message message)
+    {
+        return snapshotOffer.wrapAndApplyHeader(buffer, 0, header)
+            .attempt(message.attempt)
+            .length(message.length)
+            .reserved(0)
+            .sbeBlockLength();
+    }
+
+    private int encodeSnapshotChunk(final Message message)
+    {
+        return snapshotChunk.wrapAndApplyHeader(buffer, 0, header)
+            .attempt(message.attempt)
+            .chunk(message.chunk)
+            .length(message.length)
+            .sbeBlockLength();
+    }
+
+    private int encodeSnapshotStatus(final Message message)
+    {
+        return snapshotStatus.wrapAndApplyHeader(buffer, 0, header)
+            .attempt(message.attempt)
+            .index(message.index)
+            .chunk(message.chunk)
+            .chunkLimit(message.chunkLimit)
+            .kind(PeerCodes.of(message.snapshotStatus))
+            .sbeBlockLength();
+    }
+
+    private int encodeSnapshotDigest(final Message message)
+    {
+        return snapshotDigest.wrapAndApplyHeader(buffer, 0, header)
+            .index(message.index)
+            .digest(message.digest)
+            .sbeBlockLength();
     }
 
     private int encodeCheckReport(final Message message)
@@ -202,34 +284,6 @@ public final class PeerPublisher implements PeerSender
             .length(message.length)
             .reserved(0)
             .sbeBlockLength();
-    }
-
-    private int encodeSnapshotMessage(final Message message)
-    {
-        return switch (message.type)
-        {
-            case SNAPSHOT_OFFER -> snapshotOffer.wrapAndApplyHeader(buffer, 0, header)
-                .attempt(message.attempt)
-                .length(message.length)
-                .reserved(0)
-                .sbeBlockLength();
-            case SNAPSHOT_CHUNK -> snapshotChunk.wrapAndApplyHeader(buffer, 0, header)
-                .attempt(message.attempt)
-                .chunk(message.chunk)
-                .length(message.length)
-                .sbeBlockLength();
-            case SNAPSHOT_STATUS -> snapshotStatus.wrapAndApplyHeader(buffer, 0, header)
-                .attempt(message.attempt)
-                .index(message.index)
-                .chunk(message.chunk)
-                .chunkLimit(message.chunkLimit)
-                .kind(SnapshotStatusKind.get((short)message.snapshotStatus.ordinal()))
-                .sbeBlockLength();
-            default -> snapshotDigest.wrapAndApplyHeader(buffer, 0, header)
-                .index(message.index)
-                .digest(message.digest)
-                .sbeBlockLength();
-        };
     }
 
     private static Flag flag(final boolean isSet)
