@@ -1,9 +1,10 @@
 package io.ukehi.sim;
 
 import io.ukehi.check.History;
+import io.ukehi.client.AsyncClient;
 import io.ukehi.client.ClientContext;
+import io.ukehi.internal.client.ClientAccess;
 import io.ukehi.internal.client.ClientEndpoint;
-import io.ukehi.internal.client.ContextAccess;
 import io.ukehi.internal.raft.Configuration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -51,6 +52,8 @@ abstract class User implements IdleStrategy
         DONE
     }
 
+    private static final ClientAccess<ClientContext, AsyncClient> ACCESS =
+        ClientAccess.of(ClientContext.class, AsyncClient.class);
     private static final long LONG_TIMEOUT_NS = 30_000 * SimSettings.MS;
     private static final long BACKOFF_MIN_NS = 20 * SimSettings.MS;
     private static final long BACKOFF_MAX_NS = 250 * SimSettings.MS;
@@ -131,7 +134,7 @@ abstract class User implements IdleStrategy
     {
         final int own = world.users().someMembers(random)[0];
         final ClientContext context = context(new int[]{own}, false);
-        ContextAccess.joinMember.accept(context, ClientEndpoint.ownFirst(
+        ACCESS.joinMember(context, ClientEndpoint.ownFirst(
             own, ClientNetwork.addressOf(own), ClientNetwork.endpoints(world.users().members().members())));
         return context;
     }
@@ -156,7 +159,7 @@ abstract class User implements IdleStrategy
             .keepAliveIntervalNs(2 * tickNs).keepAliveTimeoutNs(6 * tickNs).backoffNs(BACKOFF_MIN_NS, BACKOFF_MAX_NS)
             .maxOutstanding(random.between(1, 16)).fragmentLimit(random.between(1, 64))
             .nanoClock(host::nanoTime).idleStrategy(this);
-        ContextAccess.ports.accept(context, host::open);
+        ACCESS.ports(context, host::open);
         say("opens a client of version " + host.wire.version + " to " + context.endpoints() + ", with a timeout of " +
             messageTimeoutNs / SimSettings.US + " us");
         return context;

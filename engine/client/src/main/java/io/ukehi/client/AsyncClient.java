@@ -1,7 +1,6 @@
 package io.ukehi.client;
 
 import io.ukehi.internal.client.CommandHead;
-import io.ukehi.internal.client.ContextAccess;
 import io.ukehi.internal.client.PushReceiver;
 import io.ukehi.internal.client.PushSubscriptions;
 import io.ukehi.once.KeyedReply;
@@ -77,11 +76,6 @@ public final class AsyncClient implements AutoCloseable
         boolean hasEnded();
 
         void awaitEnd() throws InterruptedException;
-    }
-
-    static
-    {
-        ContextAccess.beginClose = client -> ((AsyncClient)client).beginClose();
     }
 
     private final ClientContext ctx;
@@ -355,7 +349,7 @@ public final class AsyncClient implements AutoCloseable
     }
 
     /** Returns what tells whether the client has ended. */
-    private BooleanSupplier beginClose()
+    BooleanSupplier beginClose()
     {
         admission.close();
         runner.wake();

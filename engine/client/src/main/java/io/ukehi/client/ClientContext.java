@@ -5,10 +5,10 @@ import io.ukehi.internal.aeron.stream.GroupStreams;
 import io.ukehi.internal.aeron.version.AeronVersions;
 import io.ukehi.internal.client.AeronClientPort;
 import io.ukehi.internal.client.AeronLink;
+import io.ukehi.internal.client.ClientAccess;
 import io.ukehi.internal.client.ClientEndpoint;
 import io.ukehi.internal.client.ClientPort;
 import io.ukehi.internal.client.ClusterIdentities;
-import io.ukehi.internal.client.ContextAccess;
 import io.ukehi.internal.client.DriverSearch;
 import io.ukehi.internal.client.LinkSettings;
 import io.ukehi.internal.client.RequestPublisher;
@@ -55,11 +55,7 @@ public final class ClientContext
 
     static
     {
-        ContextAccess.linkSettings = ctx -> ((ClientContext)ctx).linkSettings();
-        ContextAccess.ports = (ctx, ports) -> ((ClientContext)ctx).ports = ports;
-        ContextAccess.hasIdleStrategy = ctx -> ((ClientContext)ctx).hasIdleStrategy();
-        ContextAccess.copy = ctx -> ((ClientContext)ctx).copy();
-        ContextAccess.joinMember = (ctx, endpoints) -> ((ClientContext)ctx).joinMember(endpoints);
+        ClientAccess.set(new PackageAccess());
     }
 
     /** Each constant of a setting adds itself to this list. */
@@ -454,7 +450,7 @@ public final class ClientContext
     }
 
     final Settings settings;
-    private ClientPort.Factory ports = AeronClientPort::open;
+    ClientPort.Factory ports = AeronClientPort::open;
     private Aeron aeron;
     private ErrorHandler errorHandler;
     private NanoClock nanoClock = SystemNanoClock.INSTANCE;
@@ -678,13 +674,13 @@ public final class ClientContext
     }
 
     /** Points the client at the member's cluster, and overrides the properties and variables for other clients. */
-    private void joinMember(final String ownFirst)
+    void joinMember(final String ownFirst)
     {
         isOfMember = true;
         endpoints(ownFirst).tellsEndpointCount(false).clusterIdentity("");
     }
 
-    private boolean hasIdleStrategy()
+    boolean hasIdleStrategy()
     {
         return defaultIdleStrategy != idleStrategy;
     }
@@ -756,9 +752,9 @@ public final class ClientContext
     }
 
     /**
-     * Sets the handler for errors on the client's threads. With null they are printed to standard error. It is not an
-     * error if the media driver stops: the client waits for the next driver. An Aeron client of the application has its
-     * own handler.
+     * Sets the handler for errors on the client's threads. With null they go to the {@link System.Logger} named
+     * {@code io.ukehi.client}. It is not an error if the media driver stops: the client waits for the next driver. An
+     * Aeron client of the application has its own handler.
      */
     public ClientContext errorHandler(final ErrorHandler handler)
     {

@@ -1,14 +1,15 @@
 package io.ukehi.tap;
 
+import io.ukehi.client.AsyncClient;
 import io.ukehi.client.ClientContext;
 import io.ukehi.codecs.client.ConnectCode;
 import io.ukehi.codecs.client.ConnectReplyDecoder;
 import io.ukehi.codecs.client.RedirectDecoder;
 import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StreamDataDecoder;
+import io.ukehi.internal.client.ClientAccess;
 import io.ukehi.internal.client.ClientTransport;
 import io.ukehi.internal.client.ClusterIdentities;
-import io.ukehi.internal.client.ContextAccess;
 import io.ukehi.internal.client.LinkCounts;
 import io.ukehi.internal.client.Member;
 import io.ukehi.internal.client.Members;
@@ -27,6 +28,9 @@ import org.agrona.concurrent.NanoClock;
  */
 final class MemberLink implements ResponseHandler, LogReceiver.Link
 {
+    private static final ClientAccess<ClientContext, AsyncClient> ACCESS =
+        ClientAccess.of(ClientContext.class, AsyncClient.class);
+
     /**
      * The time that a member gets to connect and answer, in multiples of the mean of keep-alive interval and timeout.
      */
@@ -76,7 +80,7 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link
         sinceNs = clock.nanoTime();
         servedNs = sinceNs;
         transport = new ClientTransport(
-            ContextAccess.linkSettings.apply(ctx), ctx.clusterId(), ctx.groupId(), new LinkCounts(), this, sinceNs);
+            ACCESS.linkSettings(ctx), ctx.clusterId(), ctx.groupId(), new LinkCounts(), this, sinceNs);
         members = transport.members;
         member = transport.firstMember;
     }

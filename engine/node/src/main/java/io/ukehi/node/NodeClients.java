@@ -2,8 +2,8 @@ package io.ukehi.node;
 
 import io.ukehi.client.AsyncClient;
 import io.ukehi.client.ClientContext;
+import io.ukehi.internal.client.ClientAccess;
 import io.ukehi.internal.client.ClientEndpoint;
-import io.ukehi.internal.client.ContextAccess;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -20,6 +20,9 @@ import org.agrona.ErrorHandler;
  */
 final class NodeClients implements AutoCloseable
 {
+    private static final ClientAccess<ClientContext, AsyncClient> ACCESS =
+        ClientAccess.of(ClientContext.class, AsyncClient.class);
+
     /** Longer than a client takes to close, unless its own thread waits for the node to close. */
     private static final long CLOSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(9);
 
@@ -74,7 +77,7 @@ final class NodeClients implements AutoCloseable
                 keepAlive.hold();
             }
             clients.removeIf(AsyncClient::isClosed);
-            clients.add(AsyncClient.open(connected((ClientContext)ContextAccess.copy.apply(settings))));
+            clients.add(AsyncClient.open(connected(ACCESS.copy(settings))));
             return clients.getLast();
         }
         finally
@@ -86,9 +89,9 @@ final class NodeClients implements AutoCloseable
     /** Also overrides what properties and the environment say for other clients of the process. */
     private ClientContext connected(final ClientContext settings)
     {
-        ContextAccess.joinMember.accept(settings, ClientEndpoint.ownFirst(context.memberId(),
+        ACCESS.joinMember(settings, ClientEndpoint.ownFirst(context.memberId(),
             context.ipcIngress() ? ClientEndpoint.IPC : context.own().clientEndpoint(), members.get()));
-        if (!ContextAccess.hasIdleStrategy.test(settings))
+        if (!ACCESS.hasIdleStrategy(settings))
         {
             settings.idleStrategy(new IdleByAge());
         }
@@ -112,7 +115,7 @@ final class NodeClients implements AutoCloseable
         isClosed = true;
         lock.unlock();
         final long deadlineNs = System.nanoTime() + CLOSE_TIMEOUT_NS;
-        for (final BooleanSupplier hasEnded : clients.stream().map(it -> ContextAccess.beginClose.apply(it)).toList())
+        for (final BooleanSupplier hasEnded : clients.stream().map(ACCESS::beginClose).toList())
         {
             Waiting.until(hasEnded, deadlineNs);
         }

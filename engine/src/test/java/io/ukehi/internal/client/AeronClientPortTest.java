@@ -4,6 +4,7 @@ import static io.ukehi.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ukehi.client.AsyncClient;
 import io.ukehi.client.ClientContext;
 import io.ukehi.codecs.client.ConnectReplyDecoder;
 import io.ukehi.codecs.client.RedirectDecoder;
@@ -22,6 +23,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** A client's connections to a real member on loopback. */
 class AeronClientPortTest implements ResponseHandler
 {
+    private static final ClientAccess<ClientContext, AsyncClient> ACCESS =
+        ClientAccess.of(ClientContext.class, AsyncClient.class);
+
     private int answeringId;
 
     @Override
@@ -61,7 +65,7 @@ class AeronClientPortTest implements ResponseHandler
         try (UkehiNode node = UkehiNode.launch(new NodeContext().memberId(2).dataDirectory(directory)
             .members("2=[::1]:" + ports[0] + ":" + ports[1]).segmentLength(2 * 1024 * 1024)
             .stateMachine(new KvStateMachine()));
-            ClientTransport transport = new ClientTransport(ContextAccess.linkSettings.apply(ctx),
+            ClientTransport transport = new ClientTransport(ACCESS.linkSettings(ctx),
                 ctx.clusterId(), ctx.groupId(), new LinkCounts(), this, System.nanoTime()))
         {
             transport.members.onReport(0, 1, "2=[::1]:" + ports[1], System.nanoTime());

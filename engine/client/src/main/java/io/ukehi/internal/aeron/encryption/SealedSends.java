@@ -55,7 +55,8 @@ public final class SealedSends
      * @param gathering the socket, if datagrams may wait in it; otherwise null.
      * @return the plain length, or 0 if the datagram must be sent again.
      */
-    public int send(final ByteBuffer plain, final InetSocketAddress to, final GatheringSocket gathering, final long nowNs)
+    public int send(
+        final ByteBuffer plain, final InetSocketAddress to, final GatheringSocket gathering, final long nowNs)
     {
         final int length = plain.remaining();
         frame.wrap(plain);

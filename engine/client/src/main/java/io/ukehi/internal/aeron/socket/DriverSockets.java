@@ -206,7 +206,8 @@ public final class DriverSockets
             channel.channelUri().containsKey(CommonContext.CONGESTION_CONTROL_PARAM_NAME) ?
             aerons.newInstance(
                 id, channel, streamId, sessionId, termLength, mtuLength, control, source, clock, ctx, counters) :
-            new StreamWindow(this, StreamKey.of(sessionId, streamId), ctx.initialWindowLength(), termLength, mtuLength));
+            new StreamWindow(
+                this, StreamKey.of(sessionId, streamId), ctx.initialWindowLength(), termLength, mtuLength));
     }
 
     /** Null for a near stream. */

@@ -1,0 +1,51 @@
+package io.ukehi.client;
+
+import io.ukehi.internal.client.ClientAccess;
+import io.ukehi.internal.client.ClientPort;
+import io.ukehi.internal.client.LinkSettings;
+import java.util.function.BooleanSupplier;
+
+/** Passes the calls of other packages to the methods of this one. */
+final class PackageAccess extends ClientAccess<ClientContext, AsyncClient>
+{
+    PackageAccess()
+    {
+        super(ClientContext.class, AsyncClient.class);
+    }
+
+    @Override
+    public LinkSettings linkSettings(final ClientContext context)
+    {
+        return context.linkSettings();
+    }
+
+    @Override
+    public void ports(final ClientContext context, final ClientPort.Factory ports)
+    {
+        context.ports = ports;
+    }
+
+    @Override
+    public boolean hasIdleStrategy(final ClientContext context)
+    {
+        return context.hasIdleStrategy();
+    }
+
+    @Override
+    public ClientContext copy(final ClientContext context)
+    {
+        return context.copy();
+    }
+
+    @Override
+    public void joinMember(final ClientContext context, final String endpoints)
+    {
+        context.joinMember(endpoints);
+    }
+
+    @Override
+    public BooleanSupplier beginClose(final AsyncClient client)
+    {
+        return client.beginClose();
+    }
+}
