@@ -1,5 +1,6 @@
 package io.ukehi.client;
 
+import io.ukehi.internal.client.ClientErrors;
 import io.ukehi.internal.thread.ProcessHold;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -36,7 +37,7 @@ final class ClientThreads implements AsyncClient.Runner
         this.ctx = ctx;
         this.admission = admission;
         this.core = core;
-        errors = null == ctx.errorHandler() ? Throwable::printStackTrace : ctx.errorHandler();
+        errors = null == ctx.errorHandler() ? ClientErrors::log : ctx.errorHandler();
         callbacks = new Callbacks(errors, admission::free, ctx.messageTimeoutNs(),
             new CallbackThreads(CallbackThreads.MAX_PLATFORM_THREADS));
         calls = new AsyncCalls(admission, callbacks::add);

@@ -1,7 +1,6 @@
 package io.ukehi.internal.client;
 
 import io.aeron.Aeron;
-import io.aeron.exceptions.TimeoutException;
 import io.ukehi.internal.aeron.driver.ClientDriver;
 import io.ukehi.internal.aeron.driver.DriverFiles;
 import io.ukehi.internal.aeron.driver.NamedDirectory;
@@ -14,8 +13,6 @@ import io.ukehi.internal.thread.Sleeper;
 import java.util.List;
 import java.util.Objects;
 import org.agrona.CloseHelper;
-import org.agrona.ErrorHandler;
-import org.agrona.concurrent.AgentTerminationException;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
@@ -57,7 +54,7 @@ public final class AeronLink implements AutoCloseable
         this.ctx = ctx;
         isOwn = null == ctx.aeron();
         security = null == ctx.securityDirectoryName() ? null :
-            new DriverSecurity(ctx.securityDirectoryName(), 0, false, errorHandlerOf(ctx));
+            new DriverSecurity(ctx.securityDirectoryName(), 0, false, ClientErrors.ofLink(ctx));
         driver = isOwn && ctx.embeddedDriver() ?
             new ClientDriver(ctx.aeronDirectoryName(), ctx.isDriverInvoked()).securedBy(security) : null;
         idleStrategy =
@@ -91,7 +88,7 @@ public final class AeronLink implements AutoCloseable
         isDriverChanged = false;
         directoryName = context.aeronDirectoryName();
         aeron = Aeron.connect(
-            context.errorHandler(errorHandlerOf(ctx)).threadFactory(Thread.ofPlatform().daemon().factory()));
+            context.errorHandler(ClientErrors.ofLink(ctx)).threadFactory(Thread.ofPlatform().daemon().factory()));
         driverStartMs = DriverFiles.read(directoryName, DriverFiles::startMs);
     }
 
@@ -124,25 +121,6 @@ public final class AeronLink implements AutoCloseable
         final String property, final String directory, final boolean isOfMember, final List<String> problems)
     {
         DriverSecurity.check(property, directory, isOfMember, problems);
-    }
-
-    static ErrorHandler errorHandlerOf(final LinkSettings ctx)
-    {
-        return null == ctx.errorHandler() ? AeronLink::onError : ctx.errorHandler();
-    }
-
-    /** Aeron's default handler ends the program when the driver is gone; the client waits for the next one instead. */
-    private static void onError(final Throwable error)
-    {
-        if (!isEndOfDriver(error))
-        {
-            System.err.println("ukehi: " + error);
-        }
-    }
-
-    static boolean isEndOfDriver(final Throwable error)
-    {
-        return error instanceof TimeoutException || error instanceof AgentTerminationException;
     }
 
     public Aeron aeron()

@@ -51,7 +51,7 @@ final class IpcLink implements AutoCloseable
     {
         this.directoryName = directoryName;
         fragmentLimit = settings.fragmentLimit();
-        final ErrorHandler errors = AeronLink.errorHandlerOf(settings);
+        final ErrorHandler errors = ClientErrors.ofLink(settings);
         // If another driver starts between the two steps, these files count as replaced.
         files = Objects.requireNonNull(DriverFiles.map(directoryName), "the media driver has just ended");
         AeronLink connected = null;
@@ -59,7 +59,7 @@ final class IpcLink implements AutoCloseable
         {
             connected = new AeronLink(settings.asGuestOf(directoryName, error ->
             {
-                if (!AeronLink.isEndOfDriver(error))
+                if (!ClientErrors.isEndOfDriver(error))
                 {
                     errors.onError(error);
                 }

@@ -31,7 +31,7 @@ final class IpcMember implements AutoCloseable
     IpcMember(final LinkSettings settings, final ClientEndpoint endpoint, final FragmentReceiver receiver)
     {
         id = endpoint.memberId();
-        errors = AeronLink.errorHandlerOf(settings);
+        errors = ClientErrors.ofLink(settings);
         watcher = new IpcWatcher(settings, endpoint, receiver);
     }
 

@@ -9,6 +9,7 @@ import io.ukehi.check.LinearizabilityChecker;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.ClusterStatus;
 import io.ukehi.client.UkehiClient;
+import io.ukehi.internal.cli.common.ClusterOptions;
 import io.ukehi.internal.cli.common.Output;
 import io.ukehi.internal.cli.trial.ChaosClient;
 import io.ukehi.internal.cli.trial.ChaosFaults;
@@ -263,7 +264,7 @@ final class ChaosCommand implements Callable<Integer>
 
     private ClientContext context(final TrialCluster cluster, final String driverDirectory)
     {
-        final ClientContext context = new ClientContext()
+        final ClientContext context = ClusterOptions.newClientContext()
             .aeronDirectoryName(driverDirectory)
             .endpoints(cluster.endpoints())
             .responseChannel(cluster.responseChannel())

@@ -1,9 +1,9 @@
 package io.ukehi.internal.cli;
 
 import io.aeron.CommonContext;
-import io.ukehi.client.ClientContext;
 import io.ukehi.client.ClusterStatus;
 import io.ukehi.client.UkehiClient;
+import io.ukehi.internal.cli.common.ClusterOptions;
 import io.ukehi.internal.cli.common.Output;
 import io.ukehi.internal.cli.common.SecondsConverter;
 import io.ukehi.internal.cli.load.FsyncProbe;
@@ -171,7 +171,7 @@ final class DemoCommand implements Callable<Integer>, LoadObserver
         System.out.println("in a browser: " + cluster.page(1));
         final long startNs = System.nanoTime();
         cluster.startAll();
-        try (UkehiClient connected = UkehiClient.connect(new ClientContext()
+        try (UkehiClient connected = UkehiClient.connect(ClusterOptions.newClientContext()
             .embeddedDriver(true)
             .useDriverInvoker(true)
             .aeronDirectoryName(aeronDirectory)

@@ -4,6 +4,7 @@ import io.ukehi.client.ClientContext;
 import io.ukehi.client.ClientTimeoutException;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.client.ClientEndpoint;
+import io.ukehi.internal.client.ClientErrors;
 import io.ukehi.internal.settings.Settings;
 import io.ukehi.internal.settings.TypedText;
 import io.ukehi.kv.KvClient;
@@ -263,7 +264,7 @@ public final class ClusterOptions
     /** The settings as the user has given them, without what the cluster says. */
     public ClientContext given()
     {
-        final ClientContext context = new ClientContext()
+        final ClientContext context = newClientContext()
             .connectTimeoutNs(timeoutNs())
             .messageTimeoutNs(timeoutNs());
         if (null != endpoints)
@@ -313,5 +314,12 @@ public final class ClusterOptions
         {
             // A command with endpoints of its own does not need the settings of this machine's member.
         }
+    }
+
+    /** The context of a command's client. It prints errors as the commands do, and not in the format of a log. */
+    public static ClientContext newClientContext()
+    {
+        return new ClientContext()
+            .errorHandler(ClientErrors.withoutEndOfDriver(error -> System.err.println("ukehi: " + error)));
     }
 }

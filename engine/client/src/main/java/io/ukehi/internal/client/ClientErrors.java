@@ -1,0 +1,55 @@
+package io.ukehi.internal.client;
+
+import io.aeron.exceptions.TimeoutException;
+import io.ukehi.internal.events.ErrorPrinter;
+import io.ukehi.internal.events.EventLine;
+import java.lang.System.Logger.Level;
+import org.agrona.ErrorHandler;
+import org.agrona.concurrent.AgentTerminationException;
+
+/** What a client does with errors if the program has set no handler: it logs them, as a node does. */
+public final class ClientErrors
+{
+    private static final String LOGGER = "io.ukehi.client";
+
+    private ClientErrors()
+    {
+    }
+
+    /** For errors of the program's callbacks and of the client's threads, which need their stack traces. */
+    public static void log(final Throwable error)
+    {
+        System.getLogger(LOGGER).log(Level.ERROR, EventLine.describe(error), error);
+    }
+
+    /**
+     * For errors of the network, which may repeat every second. Aeron's default handler ends the program when the
+     * driver is gone; the client waits for the next one instead.
+     */
+    static ErrorHandler ofLink(final LinkSettings settings)
+    {
+        if (null != settings.errorHandler())
+        {
+            return settings.errorHandler();
+        }
+        return withoutEndOfDriver(
+            new ErrorPrinter((text, error) -> System.getLogger(LOGGER).log(Level.WARNING, text), System::nanoTime));
+    }
+
+    /** Passes on all errors but those that only tell that the media driver has stopped. */
+    public static ErrorHandler withoutEndOfDriver(final ErrorHandler next)
+    {
+        return error ->
+        {
+            if (!isEndOfDriver(error))
+            {
+                next.onError(error);
+            }
+        };
+    }
+
+    static boolean isEndOfDriver(final Throwable error)
+    {
+        return error instanceof TimeoutException || error instanceof AgentTerminationException;
+    }
+}
