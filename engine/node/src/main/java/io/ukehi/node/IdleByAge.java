@@ -1,34 +1,21 @@
 package io.ukehi.node;
 
+import io.ukehi.internal.thread.ResetByWork;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.agrona.concurrent.IdleStrategy;
 
 /**
  * Sleeps for a quarter of the time since there was work. Nothing wakes a client whose media driver belongs to a node,
  * so a reply waits for the end of a sleep: that adds an eighth to its latency on average, and an idle client costs
  * little.
  */
-final class IdleByAge implements IdleStrategy
+final class IdleByAge implements ResetByWork
 {
     private static final long MIN_SLEEP_NS = TimeUnit.MICROSECONDS.toNanos(10);
     private static final long MAX_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private boolean isIdle;
     private long idleSinceNs;
-
-    @Override
-    public void idle(final int workCount)
-    {
-        if (workCount > 0)
-        {
-            reset();
-        }
-        else
-        {
-            idle();
-        }
-    }
 
     @Override
     public void idle()

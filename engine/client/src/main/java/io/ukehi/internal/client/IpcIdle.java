@@ -2,6 +2,7 @@ package io.ukehi.internal.client;
 
 import io.ukehi.internal.shm.Doorbell;
 import io.ukehi.internal.thread.PollFirst;
+import io.ukehi.internal.thread.ResetByWork;
 import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.SystemNanoClock;
@@ -11,7 +12,7 @@ import org.agrona.concurrent.SystemNanoClock;
  * rings its {@link Doorbell}. A reply through shared memory often comes sooner than a thread wakes up, so after a
  * message by IPC it {@link PollFirst polls first}. Owned by that thread.
  */
-final class IpcIdle implements IdleStrategy
+final class IpcIdle implements ResetByWork
 {
     private final IpcMember[] members;
     private final IdleStrategy sleeping;
@@ -42,19 +43,6 @@ final class IpcIdle implements IdleStrategy
     void onSent(final boolean isByIpc)
     {
         isPolling = isByIpc;
-    }
-
-    @Override
-    public void idle(final int workCount)
-    {
-        if (workCount > 0)
-        {
-            reset();
-        }
-        else
-        {
-            idle();
-        }
     }
 
     @Override
@@ -100,14 +88,8 @@ final class IpcIdle implements IdleStrategy
     }
 
     /** What {@link PollFirst} does when it does not poll. */
-    private final class Rest implements IdleStrategy
+    private final class Rest implements ResetByWork
     {
-        @Override
-        public void idle(final int workCount)
-        {
-            IpcIdle.this.idle(workCount);
-        }
-
         @Override
         public void idle()
         {

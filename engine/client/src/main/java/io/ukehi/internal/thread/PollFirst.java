@@ -22,7 +22,7 @@ import org.agrona.concurrent.NanoClock;
  * <p>
  * Each thread needs its own instance. Times are in nanoseconds.
  */
-public final class PollFirst implements IdleStrategy
+public final class PollFirst implements ResetByWork
 {
     /** Longest time of polling after work. */
     static final long POLL_NS = TimeUnit.MICROSECONDS.toNanos(100);
@@ -91,19 +91,6 @@ public final class PollFirst implements IdleStrategy
         this.clock = clock;
         breakEndNs = clock.nanoTime();
         commandEndedNs = breakEndNs;
-    }
-
-    @Override
-    public void idle(final int workCount)
-    {
-        if (workCount > 0)
-        {
-            reset();
-        }
-        else
-        {
-            idle();
-        }
     }
 
     @Override

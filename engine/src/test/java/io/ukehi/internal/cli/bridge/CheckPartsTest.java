@@ -25,7 +25,7 @@ class CheckPartsTest
     @Test
     void shouldRemoveTheFilesInTheHookWhenTheCheckDoesNotEnd() throws Exception
     {
-        try (ScratchDirectory scratch = new ScratchDirectory(Duration.ZERO))
+        try (TemporaryDirectory scratch = new TemporaryDirectory(Duration.ZERO))
         {
             Files.writeString(scratch.path.resolve("state"), "secret");
             scratch.hook.run();

@@ -1,5 +1,6 @@
 package io.ukehi.internal.aeron.driver;
 
+import io.ukehi.internal.thread.ResetByWork;
 import io.ukehi.internal.thread.Sleeper;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -9,7 +10,7 @@ import org.agrona.concurrent.IdleStrategy;
  * Lets a thread sleep until a datagram arrives, another thread hands over work, or its next deadline is due. If work
  * may come that wakes no thread, the thread polls instead. One instance for one thread; times in nanoseconds.
  */
-public final class WaitForWork implements IdleStrategy
+public final class WaitForWork implements ResetByWork
 {
     /** Instead of a limit for the sleep: the thread must poll for work. */
     public static final long LOOK = 0;
@@ -39,19 +40,6 @@ public final class WaitForWork implements IdleStrategy
         this.sleepLimitNs = sleepLimitNs;
         this.looking = looking;
         sleepNs = firstSleepNs;
-    }
-
-    @Override
-    public void idle(final int workCount)
-    {
-        if (workCount > 0)
-        {
-            reset();
-        }
-        else
-        {
-            idle();
-        }
     }
 
     @Override

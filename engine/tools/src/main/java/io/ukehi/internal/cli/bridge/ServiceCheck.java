@@ -50,7 +50,7 @@ public final class ServiceCheck
         final Consumer<String> progress,
         final BooleanSupplier isStopAsked) throws IOException, InterruptedException
     {
-        try (ScratchDirectory scratch = new ScratchDirectory(STOP_WAIT))
+        try (TemporaryDirectory scratch = new TemporaryDirectory(STOP_WAIT))
         {
             final Observations observations = new Observations(settings, scratch.path);
             try

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.IoUtil;
 
 /** The temporary directory of a check. It may have copies of production state, so it must not outlive the process. */
-final class ScratchDirectory implements AutoCloseable
+final class TemporaryDirectory implements AutoCloseable
 {
     final Path path = Files.createTempDirectory("ukehi-check");
     /** Removes the directory if the process ends and the check does not. */
@@ -18,7 +18,7 @@ final class ScratchDirectory implements AutoCloseable
     private final CountDownLatch closed = new CountDownLatch(1);
 
     /** @param wait how long the hook leaves the directory to the check. */
-    ScratchDirectory(final Duration wait) throws IOException
+    TemporaryDirectory(final Duration wait) throws IOException
     {
         hook = new Thread(() -> removeAfter(wait), "ukehi-check-cleaner");
         try
