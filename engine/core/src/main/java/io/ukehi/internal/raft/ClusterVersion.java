@@ -100,12 +100,6 @@ public final class ClusterVersion
         return hasKeys(agreed);
     }
 
-    /** Whether an operator may still go back to a release before 0.4.0, which must then read the snapshots' notes. */
-    public static boolean needsOlderSnapshotNotes(final Configuration agreed)
-    {
-        return !hasKeys(agreed);
-    }
-
     /** Whether all members tell an entry that only releases replies from a repeated command. */
     public static boolean hasReplyReleases(final Configuration agreed)
     {

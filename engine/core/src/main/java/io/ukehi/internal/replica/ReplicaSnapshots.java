@@ -557,10 +557,6 @@ final class ReplicaSnapshots
             final SnapshotManifest taken = store.newest();
             compare(raft, taken);
             applier.unapplied().forgetBefore(log.firstIndex());
-            if (ClusterVersion.needsOlderSnapshotNotes(applier.appliedLimits().agreed()))
-            {
-                applier.unapplied().fitOlderReleases();
-            }
             store.putNote(taken, applier.unapplied().encode(taken.index()));
             retention.onTaken(raft);
         }

@@ -22,7 +22,7 @@ public final class UnappliedCommands
     /** Most groups that are kept. They cover at least the last 8 million entries. */
     public static final int LIMIT = 128 * 1024;
 
-    /** Releases up to 0.3.0 write and read only plain indexes, and never more than so many. */
+    /** A note with more indexes than this has groups instead. */
     private static final int MAX_PLAIN_COUNT = 64 * 1024;
     private static final int GROUP_SHIFT = 6;
     private static final int INITIAL_CAPACITY = 64;
@@ -93,15 +93,6 @@ public final class UnappliedCommands
             bits[begin] &= -1L << index;
         }
         completeFrom = Math.max(completeFrom, index);
-    }
-
-    /** Forgets the lowest indexes until releases up to 0.3.0 can read the result of {@link #encode}. */
-    public void fitOlderReleases()
-    {
-        for (int excess = size() - MAX_PLAIN_COUNT; excess > 0; forgetBefore(groups[begin] + 1 << GROUP_SHIFT))
-        {
-            excess -= Long.bitCount(bits[begin]);
-        }
     }
 
     /** First index from which on {@link #contains} tells the truth. */
