@@ -93,6 +93,7 @@
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-node</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-tables</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-store</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+            <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-bridge</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-tools</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
             <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId><version>${agrona.version}</version></dependency>
             <dependency><groupId>io.aeron</groupId><artifactId>aeron-client</artifactId><version>${aeron.version}</version></dependency>

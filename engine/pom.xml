@@ -39,6 +39,7 @@
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-node</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-tables</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-store</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-bridge</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-tools</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
         <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>

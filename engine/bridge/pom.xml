@@ -11,10 +11,16 @@
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-core</artifactId></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-client</artifactId></dependency>
         <dependency><groupId>io.aeron</groupId><artifactId>aeron-cluster</artifactId></dependency>
+
+        <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     </dependencies>
 
     <build>
         <plugins>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
+                <executions><execution><id>fixtures</id><phase>package</phase></execution></executions>
+            </plugin>
             <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId></plugin>
         </plugins>
     </build>
