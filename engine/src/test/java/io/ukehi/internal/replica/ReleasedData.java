@@ -5,6 +5,7 @@ import io.aeron.cluster.codecs.CloseReason;
 import io.aeron.cluster.service.ClientSession;
 import io.aeron.cluster.service.Cluster;
 import io.aeron.cluster.service.ClusteredService;
+import io.ukehi.Repository;
 import io.ukehi.client.ClientContext;
 import io.ukehi.internal.cli.offline.ReaddressCommand;
 import io.ukehi.internal.os.FreePorts;
@@ -21,13 +22,12 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Unpacks and starts the directories that released versions have written. */
 abstract class ReleasedData
 {
     static final int SEGMENT_LENGTH = 1024 * 1024;
-    private static final Path DATA = Path.of("..", "..", "shared", "fixtures", "released");
+    private static final Path DATA = Repository.ROOT.resolve("engine/src/test/resources/released");
 
     @TempDir
     Path directory;
@@ -35,7 +35,6 @@ abstract class ReleasedData
     /** Unpacks a folder of a release. The first release has only the content of {@code released}, without a folder. */
     void copy(final String release, final String folder) throws IOException
     {
-        assumeTrue(Files.exists(DATA), "no data of released versions at " + DATA.toAbsolutePath().normalize());
         final String prefix = "6b53c6c".equals(release) ? "" : folder + "/";
         try (ZipFile zip = new ZipFile(DATA.resolve(release + ".zip").toFile()))
         {

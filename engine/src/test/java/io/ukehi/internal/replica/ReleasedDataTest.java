@@ -66,8 +66,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Directories that the released versions have written open whole. The data lies beside the checkout, where it is
- * described; if it is not there, the test is skipped.
+ * Directories that the released versions have written open whole. The file {@code released/README.md} among the
+ * tests' resources describes them.
  */
 @Timeout(60)
 class ReleasedDataTest extends ReleasedData
