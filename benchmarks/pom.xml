@@ -30,33 +30,13 @@
     <build>
         <plugins>
             <plugin>
-                <!-- The benchmarks measure the ledgers that the manual shows, which lie among the engine's tests. -->
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-resources-plugin</artifactId>
-                <executions>
-                    <execution>
-                        <id>ledgers</id>
-                        <phase>generate-sources</phase>
-                        <goals><goal>copy-resources</goal></goals>
-                        <configuration>
-                            <outputDirectory>${project.build.directory}/generated-sources/ledgers</outputDirectory>
-                            <resources>
-                                <resource>
-                                    <directory>../engine/src/test/java</directory>
-                                    <includes><include>io/ukehi/example/*Ledger.java</include></includes>
-                                </resource>
-                            </resources>
-                        </configuration>
-                    </execution>
-                </executions>
-            </plugin>
-            <plugin>
+                <!-- The benchmarks measure the ledgers that the manual shows. -->
                 <groupId>org.codehaus.mojo</groupId>
                 <artifactId>build-helper-maven-plugin</artifactId>
                 <executions>
                     <execution>
                         <goals><goal>add-source</goal></goals>
-                        <configuration><sources><source>${project.build.directory}/generated-sources/ledgers</source></sources></configuration>
+                        <configuration><sources><source>../src/examples/ledger/src/main/java</source></sources></configuration>
                     </execution>
                 </executions>
             </plugin>

@@ -95,6 +95,24 @@
                     </execution>
                 </executions>
             </plugin>
+            <plugin>
+                <!-- The tests of the manual run these examples. Their own pom.xml files need an installed Ukehi. -->
+                <groupId>org.codehaus.mojo</groupId>
+                <artifactId>build-helper-maven-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <goals><goal>add-test-source</goal></goals>
+                        <configuration>
+                            <sources>
+                                <source>../src/examples/ledger/src/main/java</source>
+                                <source>../src/examples/ledger/src/test/java</source>
+                                <source>../src/examples/order-book/src/main/java</source>
+                                <source>../src/examples/topic-link/src/main/java</source>
+                            </sources>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
             <plugin><groupId>org.moditect</groupId><artifactId>moditect-maven-plugin</artifactId></plugin>
             <plugin>
                 <!-- Ant's sync removes the classes that a module no longer has. It cannot run in the phase "compile",

@@ -5,16 +5,27 @@
     <parent><groupId>io.ukehi</groupId><artifactId>ukehi-parent</artifactId><version>0.5.0-SNAPSHOT</version><relativePath>../..</relativePath></parent>
     <artifactId>ukehi-examples</artifactId>
     <name>Ukehi examples</name>
-    <description>Compiles and tests the wallet in this build. The wallet's own pom.xml is for users, and needs an installed Ukehi.</description>
+    <description>Compiles and tests the wallet in this build; the engine's tests run the other examples. The pom.xml of each example is for users, and needs an installed Ukehi.</description>
 
     <properties>
         <maven.install.skip>true</maven.install.skip>
         <maven.deploy.skip>true</maven.deploy.skip>
+        <!-- CI also runs the wallet on Spring Boot 4, with the starter as it was compiled for Spring Boot 3. -->
+        <wallet.spring-boot.version>${spring-boot.version}</wallet.spring-boot.version>
     </properties>
+
+    <dependencyManagement>
+        <dependencies>
+            <dependency>
+                <groupId>org.springframework.boot</groupId><artifactId>spring-boot-dependencies</artifactId>
+                <version>${wallet.spring-boot.version}</version><type>pom</type><scope>import</scope>
+            </dependency>
+        </dependencies>
+    </dependencyManagement>
 
     <dependencies>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-spring-boot-starter</artifactId><version>${project.version}</version></dependency>
-        <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-web</artifactId><version>${spring-boot.version}</version></dependency>
+        <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-web</artifactId></dependency>
         <!-- Without it, the compiler warns of the annotations in the classes of Micrometer and Spring. -->
         <dependency><groupId>com.google.code.findbugs</groupId><artifactId>jsr305</artifactId><version>${jsr305.version}</version><scope>provided</scope></dependency>
 
@@ -28,7 +39,10 @@
         <plugins>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId><artifactId>maven-checkstyle-plugin</artifactId>
-                <configuration><sourceDirectories><sourceDirectory>${project.build.sourceDirectory}</sourceDirectory></sourceDirectories></configuration>
+                <configuration>
+                    <sourceDirectories><sourceDirectory>${project.basedir}</sourceDirectory></sourceDirectories>
+                    <includeTestSourceDirectory>false</includeTestSourceDirectory>
+                </configuration>
             </plugin>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>

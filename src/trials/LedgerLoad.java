@@ -3,7 +3,7 @@ import io.ukehi.client.Outcome;
 import io.ukehi.client.ReplyListener;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.codecs.client.ReplyCode;
-import io.ukehi.example.Ledger;
+import com.example.ledger.Ledger;
 import io.ukehi.internal.cli.load.EchoClient;
 import io.ukehi.internal.cli.load.EchoListener;
 import io.ukehi.internal.cli.load.LoadClient;

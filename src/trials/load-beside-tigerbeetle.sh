@@ -18,7 +18,8 @@ replicas=10.77.0.1:3000,10.77.0.2:3000,10.77.0.3:3000
 
 # The commands of ledger.md, and the option that embedding.md advises for Linux.
 classes="classes:$jar:$tree/engine/target/lib/*"
-"$jdk/bin/javac" -cp "$classes" -d classes "$tree"/engine/src/test/java/io/ukehi/example/Ledger{,Node}.java \
+"$jdk/bin/javac" -cp "$classes" -d classes \
+    "$tree"/src/examples/ledger/src/main/java/com/example/ledger/Ledger{,Node}.java \
     "$trials/LedgerLoad.java" || { bad "the ledger does not compile"; exit; }
 program=("$jdk/bin/java" --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED
     --add-opens=java.base/sun.nio.ch=ALL-UNNAMED -cp "$classes")
@@ -26,7 +27,7 @@ program=("$jdk/bin/java" --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED
 # Both write lines of: transfers a second, p50 and p99.
 of_ukehi()
 {
-    for id in 1 2 3; do on "$id" "${program[@]}" io.ukehi.example.LedgerNode $id "$host_members"; done
+    for id in 1 2 3; do on "$id" "${program[@]}" com.example.ledger.LedgerNode $id "$host_members"; done
     await_leader "$UKEHI_CLIENT_ENDPOINTS"
     timeout 60 "${program[@]}" LedgerLoad $accounts $batch 1 > figures.txt 2> transfers.log ||
         { bad "$(cat transfers.log)"; exit; }

@@ -1,8 +1,8 @@
 package io.ukehi.benchmarks;
 
-import io.ukehi.example.Ledger;
-import io.ukehi.example.RecordLedger;
-import io.ukehi.example.TableLedger;
+import com.example.ledger.Ledger;
+import com.example.ledger.RecordLedger;
+import com.example.ledger.TableLedger;
 import io.ukehi.records.Codec;
 import io.ukehi.statemachine.StateMachine;
 import org.agrona.DirectBuffer;

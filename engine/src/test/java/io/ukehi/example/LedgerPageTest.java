@@ -3,6 +3,8 @@ package io.ukehi.example;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.example.ledger.LedgerClient;
+import com.example.ledger.LedgerNode;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.MemberStatus;
 import io.ukehi.client.UkehiClient;

@@ -1,5 +1,6 @@
 package io.ukehi.example;
 
+import com.example.ledger.Ledger;
 import io.ukehi.sim.SimApplication;
 import io.ukehi.sim.Simulate;
 import io.ukehi.statemachine.StateMachine;

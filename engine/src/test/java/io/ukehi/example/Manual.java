@@ -58,12 +58,13 @@ public final class Manual
         return section.group(1);
     }
 
-    /** Whether some code is a part of a class in this package, but for its indentation. */
+    /** Whether some code is a part of a class in this package or of an example, but for its indentation. */
     public static boolean isExcerpt(final String code)
     {
         try (Stream<Path> files = Stream.concat(
             Files.list(Repository.ROOT.resolve("engine/src/test/java/io/ukehi/example")),
-            Files.walk(Repository.ROOT.resolve("src/examples/wallet/src")).filter(Files::isRegularFile)))
+            Files.walk(Repository.ROOT.resolve("src/examples"))
+                .filter(file -> file.toString().matches(".*\\.(java|yml)"))))
         {
             return files.anyMatch(file -> unindented(read(file)).contains(unindented(code)));
         }

@@ -3,6 +3,8 @@ package io.ukehi.example;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.example.orderbook.OrderBookNode;
+import com.example.orderbook.Trader;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -1,5 +1,7 @@
 package io.ukehi.example;
 
+import com.example.ledger.Ledger;
+import com.example.ledger.TableLedger;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.statemachine.StateMachine;
 import io.ukehi.testkit.StateMachineTester;

@@ -1,5 +1,6 @@
 package io.ukehi.example;
 
+import com.example.topiclink.TopicLink;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.SenderException;
 import io.ukehi.client.UkehiClient;

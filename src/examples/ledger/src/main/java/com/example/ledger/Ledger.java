@@ -1,4 +1,4 @@
-package io.ukehi.example;
+package com.example.ledger;
 
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;

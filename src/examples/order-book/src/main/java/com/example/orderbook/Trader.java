@@ -1,4 +1,4 @@
-package io.ukehi.example;
+package com.example.orderbook;
 
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.Outcome;

@@ -1,4 +1,4 @@
-package io.ukehi.example;
+package com.example.ledger;
 
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;

@@ -1,4 +1,4 @@
-package io.ukehi.example;
+package com.example.ledger;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;

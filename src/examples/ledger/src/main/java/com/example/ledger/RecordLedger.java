@@ -1,4 +1,4 @@
-package io.ukehi.example;
+package com.example.ledger;
 
 import io.ukehi.records.Tag;
 import io.ukehi.typed.Context;
