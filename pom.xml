@@ -324,6 +324,7 @@
             <!-- All tests, and a short run of jcstress (see the benchmarks). With -Dgroups=long, only those left out above. -->
             <id>stress</id>
             <properties><excludedGroups/><forkCount>1</forkCount><test.jit/></properties>
+            <modules><module>src/trials</module></modules>
         </profile>
     </profiles>
 </project>

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 
 /** A box office in four builds, and its customers: see second-release.sh. The property "build" chooses the build. */
-public class BoxOffice extends TypedMachine<BoxOffice.Purchase, Long, BoxOffice.Ticket>
+public final class BoxOffice extends TypedMachine<BoxOffice.Purchase, Long, BoxOffice.Ticket>
 {
     private static final long PRICE_CENTS = 4995;
     private static final Map<String, Integer> PER_MILLE_BY_COUPON = Map.of("THIRD", 667);

@@ -2,7 +2,7 @@
 # Real members get into each degraded state that the manual names, and Prometheus evaluates the alert rules on their
 # metrics. Arguments name some of the states; without any, all are tried.
 . "$(dirname "$0")/common.bash"
-command -v promtool > /dev/null && command -v nft > /dev/null || { echo "needs promtool and nft" >&2; exit 2; }
+needs root ip promtool nft
 mounts "$0" --net
 ip link set lo up
 mkdir small

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Measures the memory of a member with 12, 128 and 1,000 clients (COUNTS), idle and busy. It stays within the budget.
 . "$(dirname "$0")/common.bash"
+needs root
 mounts "$0"
 mount -t tmpfs tmpfs /dev/shm
 unset UKEHI_IDLE_STRATEGY

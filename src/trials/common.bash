@@ -1,9 +1,12 @@
 # What the trials share. From the environment:
 #   CHECKOUT  a built tree to try, if it is not the one around this directory
+#   OLD       a built tree of an earlier release, for the trials that would otherwise build one
 #   PORT      the first of the 200 UDP ports that the members use (25000)
 #   LOGS=1    prints the end of what the members said
 set -u
 arguments=("$@")
+last_release=64fb968a
+[ -z "${OLD:-}" ] || OLD=$(cd "$OLD" && pwd) || exit 2
 trials=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 tree=$(cd "${CHECKOUT:-$trials/../..}" && pwd) || exit 2
 jar=$(ls "$tree"/engine/target/ukehi-engine-*.jar 2> /dev/null | grep -v -E 'tests|sources|javadoc' | head -n 1)
@@ -27,6 +30,31 @@ failed=0
 
 good() { echo "good: $*"; }
 bad() { echo "BAD: $*"; failed=1; }
+
+# Ends a trial that this machine cannot run. A need is "root", a program, or a variable with the path of a program.
+needs()
+{
+    for need; do
+        case $need in
+            root) [ "$(id -u)" = 0 ] && unshare --mount true 2> /dev/null ;;
+            [A-Z]*) [ -x "${!need:-}" ] ;;
+            *) command -v "$need" > /dev/null ;;
+        esac || { echo "this trial needs $need" >&2; exit 2; }
+    done
+}
+
+# Builds a release from this repository's history, and sets "old" to its tree: earlier_release COMMIT
+earlier_release()
+{
+    old=${OLD:-$work/release}
+    [ -z "${OLD:-}" ] || return 0
+    git -C "$trials" cat-file -e "$1^{commit}" 2> /dev/null ||
+        { echo "this trial needs the commit $1, or its built tree in OLD" >&2; exit 2; }
+    mkdir "$old"
+    git -C "$trials/../.." archive "$1" | tar -x -C "$old"
+    (cd "$old" && JAVA_HOME=$jdk ./mvnw -B -q -Dmaven.test.skip=true -Dcheckstyle.skip -pl engine -am package) \
+        > release.txt 2>&1 || { bad "$1 does not build: $(tail -n 5 release.txt)"; exit; }
+}
 
 # The list of members, and of where they take clients: members 1 2 3
 members() { for id; do echo "$id=localhost:$((PORT + id)):$((PORT + 100 + id))"; done | paste -sd, -; }

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # With security, a backup to another machine crosses the network without a readable token or value. Needs root, tcpdump.
 . "$(dirname "$0")/common.bash"
+needs root ip tcpdump
 mounts "$0" --net
 mkdir -p /run/netns
 mount -t tmpfs tmpfs /run/netns

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Request keys through a rolling upgrade, a backup and a restore. OLD is the built tree of 0.3.0.
-old=$(cd "${OLD:?names the built tree of 0.3.0}" && pwd) || exit 2
+# Request keys through a rolling upgrade from 0.3.0, a backup and a restore.
 . "$(dirname "$0")/common.bash"
+earlier_release 7dd78795
 members=$(members 1 2 3)
 export UKEHI_HTTP_TOKEN=$(head -c 16 /dev/urandom | od -An -tx1 | tr -d ' \n')
 export UKEHI_CLIENT_ENDPOINTS=$(clients 1 2 3)

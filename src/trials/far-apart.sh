@@ -8,6 +8,7 @@
 # RATE is what each host can send, in Mbit/s (1000). LOSS is for "speed", in packets of a million (0).
 
 . "$(dirname "$0")/common.bash"
+needs root ip cc
 # The hosts end with the trial's own mounts, and nothing else on the machine sees them.
 mounts "$0" --net
 unset UKEHI_DRIVER_MODE UKEHI_IDLE_STRATEGY UKEHI_ELECTION_TIMEOUT_MIN UKEHI_ELECTION_TIMEOUT_MAX

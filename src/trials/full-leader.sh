@@ -2,6 +2,7 @@
 # All disks are full when the leader dies, so the next one cannot store an entry. Then the other two get more room.
 # Needs root.
 . "$(dirname "$0")/common.bash"
+needs root
 mounts "$0"
 for id in 1 2 3; do mkdir $id; mount -t tmpfs -o size=16m tmpfs $id; done
 export UKEHI_SEGMENT_LENGTH=4m

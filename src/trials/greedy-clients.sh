@@ -3,6 +3,7 @@
 # everything than there is. No member ends, there is no election, and a modest client gets every answer.
 #   SECURE=1  with certificates      LENGTH  in seconds      OLD  a built tree of a release, whose clients join in
 . "$(dirname "$0")/measure.bash"
+needs root
 mounts "$0"
 mount -t tmpfs tmpfs /dev/shm
 length=${LENGTH:-300}

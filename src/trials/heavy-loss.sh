@@ -3,6 +3,7 @@
 # The members have default settings. They get 1,000 commands a second for half of the time, and are idle afterwards.
 #   heavy-loss.sh [SECONDS]   300 by default, and at most 500. Needs root and nft.
 . "$(dirname "$0")/common.bash"
+needs root ip nft
 mounts "$0" --net
 unset UKEHI_DRIVER_MODE UKEHI_IDLE_STRATEGY UKEHI_ELECTION_TIMEOUT_MIN UKEHI_ELECTION_TIMEOUT_MAX
 seconds=${1:-300}

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # A member and its client run as two users. The client connects only if it is in the group that the member names.
 . "$(dirname "$0")/common.bash"
-[ "$(id -u)" = 0 ] || { echo "this trial needs root" >&2; exit 2; }
+needs root setpriv
 unset UKEHI_DRIVER_MODE UKEHI_IDLE_STRATEGY
 chmod 1777 "$work"
 export UKEHI_AERON_DIR=$work/driver UKEHI_CLIENT_AERON_DIR=$work/driver UKEHI_JAVA_OPTS=-Duser.name=trial$$

@@ -3,7 +3,7 @@
 # their log before they answer. The keys are 10,000 of 32 bytes, taken in turn; a value has 256 bytes. Needs root, etcd
 # on the path, and in BENCHMARK the program that "go build ./tools/benchmark" makes in etcd's sources. ROUNDS=3
 . "$(dirname "$0")/measure.bash"
-[ -x "${BENCHMARK:-}" ] && command -v etcd > /dev/null || { bad "needs etcd, and its benchmark in BENCHMARK"; exit; }
+needs root ip curl etcd BENCHMARK
 hosts "$0"
 unpack
 name_hosts

@@ -6,7 +6,7 @@
 # Needs root, 16 GiB of memory, and in TIGERBEETLE the absolute path of a release build. ROUNDS=3
 #   CACHE=2GiB  TigerBeetle advises a host's memory less 4 GiB, and at least 6 GiB for a host
 . "$(dirname "$0")/measure.bash"
-[ -x "${TIGERBEETLE:-}" ] || { bad "needs the absolute path of TigerBeetle's binary in TIGERBEETLE"; exit; }
+needs root ip TIGERBEETLE
 hosts "$0"
 name_hosts
 "$TIGERBEETLE" version

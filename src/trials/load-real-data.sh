@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # An operator aims "ukehi load" at a secured cluster with two groups and real data. Needs root.
 . "$(dirname "$0")/measure.bash"
+needs root ip curl
 hosts "$0"
 unpack
 name_hosts

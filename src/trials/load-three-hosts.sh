@@ -3,6 +3,7 @@
 #   load-three-hosts.sh           Ukehi and Aeron Cluster with one command in flight
 #   load-three-hosts.sh failover  both at 1,000 a second, and the leader is killed after 5 s
 . "$(dirname "$0")/measure.bash"
+needs root ip curl
 export MODE=${MODE:-${1:-}}
 hosts "$0"
 unpack

@@ -8,7 +8,7 @@ unpack()
     mkdir package
     tar xzf "$tree"/src/packages/target/ukehi-*.tar.gz -C package --strip-components 1 &&
         cp "$tree/benchmarks/target/benchmarks.jar" package ||
-        { bad "there is no package: run ./mvnw -DskipTests package in $tree"; exit; }
+        { bad "there is no package: run ./mvnw -DskipTests install in $tree"; exit; }
     # From here on "ukehi" and "start" run the package.
     tree=$work/package/bin
 }

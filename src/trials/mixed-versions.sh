@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
-# Without security, members and clients of this version and of an older one work together. The older one stops at a
-# client's name, and at the configuration of a cluster whose members have all been upgraded. OLD is its built tree.
-old=$(cd "${OLD:?names the built tree of a version without security}" && pwd) || exit 2
+# Without security, members and clients of this version and of 0.2.0 work together. The older one stops at a
+# client's name, and at the configuration of a cluster whose members have all been upgraded.
 . "$(dirname "$0")/common.bash"
+needs curl
+earlier_release df1db305
 new=$tree
 members=$(members 1 2 3)
 export UKEHI_CLIENT_ENDPOINTS=$(clients 1 2 3)

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # A client on another machine says at which address members reach it: once rightly, once wrongly. Needs root.
 . "$(dirname "$0")/common.bash"
+needs root ip
 mounts "$0" --net
 mkdir -p /run/netns
 mount -t tmpfs tmpfs /run/netns

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# A cluster of an earlier release is upgraded member by member. Clients of both releases write under old and new
-# leaders, nothing is lost, and the checks begin with the last member. OLD is the built tree of that release.
-old=$(cd "${OLD:?names the built tree of an earlier release}" && pwd) || exit 2
+# A cluster of the last release is upgraded member by member. Clients of both releases write under old and new
+# leaders, nothing is lost, and the checks begin with the last member.
 . "$(dirname "$0")/common.bash"
+earlier_release "$last_release"
 new=$tree
 members=$(members 1 2 3)
 export UKEHI_CLIENT_ENDPOINTS=$(clients 1 2 3)

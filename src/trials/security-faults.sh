@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Members with security meet restarts, blocked TCP, a new address and 20 % loss, under load. Needs root and iptables.
 . "$(dirname "$0")/common.bash"
+needs root ip curl iptables
 hosts "$0"
 members=1=10.77.0.1:9001:9101,2=10.77.0.2:9001:9101,3=10.77.0.3:9001:9101
 export UKEHI_CLIENT_ENDPOINTS=1=10.77.0.1:9101,2=10.77.0.2:9101,3=10.77.0.3:9101

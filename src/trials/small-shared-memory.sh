@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Each member has 64 MiB of /dev/shm, as a container has by default, and gets values of 1 MB.
 . "$(dirname "$0")/common.bash"
+needs root
 for id in 1 2 3; do
     start $id "$(members 1 2 3)" unshare --mount sh -c 'mount -t tmpfs -o size=64m tmpfs /dev/shm && exec "$@"' sh
 done

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Three members on three hosts get security under load, and then a new CA, by the steps of the manual. Needs root.
 . "$(dirname "$0")/common.bash"
+needs root ip curl
 hosts "$0"
 unset UKEHI_IDLE_STRATEGY
 members=1=10.77.0.1:9001:9101,2=10.77.0.2:9001:9101,3=10.77.0.3:9001:9101

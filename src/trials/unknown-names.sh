@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # The name of member 3 is known only a while after the members have started, as when machines start together.
 . "$(dirname "$0")/common.bash"
+needs root ip
 mounts "$0" --net
 ip link set lo up
 echo "127.0.0.1 localhost host1 host2" > hosts

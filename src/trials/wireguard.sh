@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Three members talk through WireGuard, set up as in the manual. Needs root, wg-quick, and the module or wireguard-go.
 . "$(dirname "$0")/common.bash"
+needs root ip wg wg-quick
 # The programs of the tunnels end with the trial's own processes.
 hosts "$0" --pid --fork --mount-proc
 mkdir -p /run/wireguard

@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "check",
-    description = "A short run of the benchmarks that matter (some two minutes); fails if one got clearly worse.",
+    description = "A short run of the benchmarks that matter (a few minutes); fails if one got clearly worse.",
     mixinStandardHelpOptions = true,
     showDefaultValues = true)
 final class JmhCheck implements Callable<Integer>

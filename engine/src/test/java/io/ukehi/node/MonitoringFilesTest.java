@@ -2,9 +2,9 @@ package io.ukehi.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ukehi.Await;
+import io.ukehi.Programs;
 import io.ukehi.Repository;
 import io.ukehi.example.Manual;
 import io.ukehi.internal.security.Authority;
@@ -14,7 +14,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -155,8 +154,7 @@ class MonitoringFilesTest
     @Test
     void shouldFireTheRightAlerts() throws Exception
     {
-        assumeTrue(Files.isExecutable(Path.of("/usr/bin/promtool")), "needs the Debian package prometheus");
-        final Process promtool = new ProcessBuilder("/usr/bin/promtool", "test", "rules",
+        final Process promtool = new ProcessBuilder(Programs.assumeInstalled("promtool"), "test", "rules",
             Repository.ROOT.resolve("engine/src/test/resources/prometheus-alerts-test.yml").toString())
             .redirectErrorStream(true).start();
         final String said = new String(promtool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

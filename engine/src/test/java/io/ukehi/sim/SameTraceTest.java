@@ -52,6 +52,7 @@ class SameTraceTest
         assertEquals(10, count);
     }
 
+    @Tag("long")
     @Test
     void shouldLiveThroughTheSameEventsOnAnotherJdk() throws Exception
     {

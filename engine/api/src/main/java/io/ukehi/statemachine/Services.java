@@ -7,9 +7,9 @@ import org.agrona.DirectBuffer;
  * the same entry.
  * <p>
  * Call them only from callbacks that change the state: {@link StateMachine#onCommand}, {@link StateMachine#onTimer},
- * {@link StateMachine#onNewTerm} and the callbacks for sessions. A call at another time, such as from
- * {@link StateMachine#onQuery}, or on another thread throws {@link IllegalStateException}, because only this replica
- * would make it. The one exception is {@link #report}.
+ * {@link StateMachine#onNewTerm}, {@link StateMachine#onRulesVersionRaised}, {@link StateMachine#onSkipped} and the
+ * callbacks for sessions. A call at another time, such as from {@link StateMachine#onQuery}, or on another thread
+ * throws {@link IllegalStateException}, because only this replica would make it. The one exception is {@link #report}.
  */
 public interface Services
 {

@@ -3,14 +3,15 @@ package io.ukehi.internal.http;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ukehi.Programs;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class PageTest
 {
-    private static final Path CHROMIUM = Path.of("/usr/bin/chromium");
     private static final String MARKUP = "<img src=x onerror=\"document.title='run'\"><b>bold</b>";
 
     @TempDir
@@ -59,10 +59,19 @@ class PageTest
     private String documentOf(final HttpEndpoint endpoint) throws IOException, InterruptedException
     {
         final Path output = directory.resolve("document.html");
-        final Process browser = new ProcessBuilder(
-            CHROMIUM.toString(), "--headless", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage",
+        final List<String> command = new ArrayList<>(List.of(
+            Programs.assumeInstalled("chromium"), "--headless", "--disable-gpu", "--disable-dev-shm-usage",
+            // The browser must talk to nobody but this test.
+            "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update",
+            "--disable-sync", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE localhost, EXCLUDE 127.0.0.1",
             "--user-data-dir=" + directory.resolve("profile"), "--virtual-time-budget=4000", "--dump-dom",
-            "http://localhost:" + endpoint.port() + "/")
+            "http://localhost:" + endpoint.port() + "/"));
+        if ("root".equals(System.getProperty("user.name")))
+        {
+            // Chromium does not start as root with its sandbox.
+            command.add(1, "--no-sandbox");
+        }
+        final Process browser = new ProcessBuilder(command)
             .redirectOutput(output.toFile())
             .redirectError(directory.resolve("errors").toFile())
             .start();
@@ -80,7 +89,6 @@ class PageTest
     @Test
     void shouldShowMembersAndKeepTheirTextsAsText() throws Exception
     {
-        assumeTrue(Files.isExecutable(CHROMIUM), "there is no " + CHROMIUM);
         final FakeMember leader = new FakeMember();
         final FakeMember other = new FakeMember();
         leader.status = status(1, "leader");

@@ -12,7 +12,6 @@ import io.aeron.driver.media.UdpChannel;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.ukehi.internal.aeron.offload.GatheringSocket;
 import io.ukehi.internal.aeron.offload.UdpOffload;
-import io.ukehi.internal.aeron.socket.DriverSockets;
 import io.ukehi.internal.aeron.stream.DropReason;
 import io.ukehi.internal.aeron.stream.StreamKey;
 import io.ukehi.internal.security.KeyLink;

@@ -1,0 +1,22 @@
+#!/usr/bin/env bash
+# Runs each trial that this machine can run, one after the other, or only the named ones. It prints one line for each,
+# keeps their output in target/trials, and exits with 1 if one was bad.
+set -u
+cd "$(dirname "$0")" || exit 2
+logs=../../target/trials
+mkdir -p "$logs"
+[ $# -gt 0 ] || set -- *.sh
+failed=0
+for name; do
+    name=${name%.sh}
+    [ "$name" != all ] || continue
+    [ -x "$name.sh" ] || { echo "there is no trial $name: README.md lists them" >&2; exit 2; }
+    began=$SECONDS
+    "./$name.sh" > "$logs/$name.txt" 2>&1 < /dev/null
+    case $? in
+        0) echo "good: $name ($((SECONDS - began)) s)" ;;
+        2) echo "not run: $name: $(head -n 1 "$logs/$name.txt")" ;;
+        *) echo "BAD: $name: see target/trials/$name.txt"; failed=1 ;;
+    esac
+done
+exit "$failed"

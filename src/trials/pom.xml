@@ -1,0 +1,49 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+    <modelVersion>4.0.0</modelVersion>
+    <parent><groupId>io.ukehi</groupId><artifactId>ukehi-parent</artifactId><version>0.5.0-SNAPSHOT</version><relativePath>../..</relativePath></parent>
+    <artifactId>ukehi-trials</artifactId>
+    <name>Ukehi trials</name>
+    <description>Compiles the programs of the trials, and runs the last release beside this one. Only the profile "stress" builds it.</description>
+
+    <properties>
+        <maven.install.skip>true</maven.install.skip>
+        <maven.deploy.skip>true</maven.deploy.skip>
+    </properties>
+
+    <dependencies>
+        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-engine</artifactId></dependency>
+        <!-- The simulator. -->
+        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-engine</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+        <dependency><groupId>io.aeron</groupId><artifactId>aeron-cluster</artifactId></dependency>
+
+        <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
+    </dependencies>
+
+    <build>
+        <sourceDirectory>${project.basedir}</sourceDirectory>
+        <plugins>
+            <plugin>
+                <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <goals><goal>add-source</goal></goals>
+                        <configuration><sources><source>../examples/ledger/src/main/java</source></sources></configuration>
+                    </execution>
+                </executions>
+            </plugin>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
+                <configuration><excludes><exclude>src/**</exclude></excludes></configuration>
+            </plugin>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId><artifactId>maven-checkstyle-plugin</artifactId>
+                <configuration>
+                    <sourceDirectories><sourceDirectory>${project.basedir}</sourceDirectory></sourceDirectories>
+                    <includeTestSourceDirectory>false</includeTestSourceDirectory>
+                </configuration>
+            </plugin>
+        </plugins>
+    </build>
+</project>

@@ -1,0 +1,48 @@
+package io.ukehi.trials;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Members and clients of the last release work together with those of this one, as real processes. */
+class LastReleaseTest
+{
+    private static final int CANNOT_RUN = 2;
+    private static final long TIMEOUT_MINUTES = 15;
+
+    @Test
+    @Tag("long")
+    @EnabledOnOs(OS.LINUX)
+    void shouldLoseNothingInARollingUpgrade(@TempDir final Path directory) throws Exception
+    {
+        final Path output = directory.resolve("output.txt");
+        final ProcessBuilder builder = new ProcessBuilder(Path.of("rolling-upgrade.sh").toAbsolutePath().toString())
+            .redirectErrorStream(true).redirectOutput(output.toFile());
+        builder.environment().putAll(Map.of("JAVA_HOME", System.getProperty("java.home"), "LOGS", "1"));
+        final Process trial = builder.start();
+        try
+        {
+            final boolean hasEnded = trial.waitFor(TIMEOUT_MINUTES, TimeUnit.MINUTES);
+            final String said = Files.readString(output).strip();
+            assertTrue(hasEnded, said);
+            assumeFalse(CANNOT_RUN == trial.exitValue() && said.startsWith("this trial needs"), said);
+            assertEquals(0, trial.exitValue(), said);
+            assertTrue(said.contains("writes are there"), said);
+        }
+        finally
+        {
+            trial.descendants().forEach(ProcessHandle::destroyForcibly);
+            trial.destroyForcibly();
+        }
+    }
+}
