@@ -94,12 +94,12 @@ public interface StateMachine
 
     /**
      * The highest state machine version that this program knows. Raise it when the same commands would lead to a
-     * different state, reply or snapshot than before, and keep the code for each lower version. The node calls
-     * this method once, first.
+     * different state, reply or snapshot than before, and keep the code for each lower version. The thread that
+     * launches the node calls this method before {@link #onStart()}.
      * <p>
      * While a cluster is upgraded, old and new programs work together. So the cluster uses the highest version that all
-     * members know: the leader raises it through the log as soon as all members are running, and never lowers it. A
-     * program that does not know the cluster's version can no longer start.
+     * members know: the leader raises it through the log as soon as all members are running, unless an operator holds
+     * it, and never lowers it. A program that does not know the cluster's version can no longer start.
      *
      * @return 0 or more.
      */
@@ -111,7 +111,8 @@ public interface StateMachine
     /**
      * The lowest state machine version whose code this program still has. The node stops rather than apply an entry or
      * load a snapshot of a lower version. So raise it only when every member has a snapshot of this version or a higher
-     * one, and has deleted the older log. The node calls this method once, after {@link #rulesVersion()}.
+     * one, and has deleted the older log. The thread that launches the node may call this method several times before
+     * {@link #onStart()}.
      *
      * @return 0 to {@link #rulesVersion()}.
      */
