@@ -3,7 +3,11 @@ package io.ukehi.benchmarks.cluster;
 import io.ukehi.internal.storage.Storage;
 import io.ukehi.internal.storage.StorageFile;
 
-/** A directory in memory, in which everything that makes bytes durable waits for a {@link ModelledDisk}. */
+/**
+ * A directory in memory, in which everything that makes bytes durable waits for a {@link ModelledDisk}.
+ * <p>
+ * It implements Ukehi's own interface to its files, so it needs no native library, and no other system can run on it.
+ */
 record ModelledStorage(Storage files, ModelledDisk disk) implements Storage
 {
     @Override

@@ -31,6 +31,12 @@ import org.agrona.concurrent.UnsafeBuffer;
  * The duty cycle of a gateway. It takes the messages of Aeron Cluster's clients, leads each session from its request to
  * its end, and passes on what the bridge says. A message that the cluster cannot take stays in its image, so the
  * client's {@code offer} meets back pressure. The path of a message allocates nothing.
+ * <p>
+ * A client gets {@code onNewLeader} only after its waiting messages have run. Aeron Cluster drops them all, so that a
+ * client can send again what is unanswered. The gateway keeps that order, and loses only a few messages. But a client
+ * that never pauses hears of the leader 250 ms later, and its older messages may follow the service's
+ * {@code onNewLeadershipTermEvent}. The event always costs the messages that cross it, so the gateway sends none after
+ * a planned change in which the old leader has sent all answers.
  */
 final class GatewayAgent implements Agent, ClusterLink.Listener
 {

@@ -23,6 +23,10 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Turns Ukehi's commands and sessions into those of the service. It speaks the {@link GatewayProtocol}, and moves the
  * sessions of a lost gateway to another one. Its decisions depend only on log entries, so all members make the same
  * ones.
+ * <p>
+ * The sessions of a gateway's clients are replicated so that another gateway can take them over. They share one session
+ * of Ukehi, so that their commands travel in batches. The members therefore trust what a gateway says about its
+ * clients.
  */
 final class SessionRouter
 {

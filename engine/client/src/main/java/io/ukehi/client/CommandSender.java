@@ -16,6 +16,9 @@ import org.agrona.concurrent.NanoClock;
  * Numbers the commands of a {@link Session}, sends them, sends them again in order if they may be lost, and tells the
  * listeners how they have ended. A command that is reported as unknown stays here until its fate is final. Owned by the
  * thread that uses the client.
+ * <p>
+ * All commands that accumulate between two polls travel in one message, and the client never waits for more. So a lost
+ * message delays several commands.
  */
 final class CommandSender
 {

@@ -6,6 +6,9 @@ import io.ukehi.internal.client.RequestPublisher;
 /**
  * Tells the leader which replies the client has, when no command says so. The members keep each reply until it is
  * confirmed, and end a session that keeps much when their memory runs short. Owned by the thread that uses the client.
+ * <p>
+ * Most clients confirm replies with their next command, which needs no further entry. So the leader writes a
+ * confirmation into the log only when memory runs short, and the client has to repeat it to each new leader.
  */
 final class Confirmations
 {

@@ -48,6 +48,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * refused timer, the step takes effect and then throws {@link AssertionError}.
  * <p>
  * A command may be up to 1023 KiB long. The log of all commands stays in memory. A tester is not thread-safe.
+ * <p>
+ * The tester compares the snapshots of its two instances only if the state machine has no digest, as a cluster does. So
+ * a snapshot in the order of a hash map is no mistake with a digest, but a weak digest hides what a loader forgets.
  *
  * @param <M> the type of the state machine.
  */

@@ -21,6 +21,10 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 /**
  * Passes the embedding program's commands through a ring buffer from any thread to the duty cycle, in the layout of an
  * entry's payload, and reports how each one ended.
+ * <p>
+ * A future completes even if this member is cut off from the others. So some commands end as unknown although a longer
+ * wait would have revealed their outcome. While the member leads, a command waits without a limit, because a leader may
+ * hold commands back for a snapshot.
  */
 final class EmbeddedCommands
 {

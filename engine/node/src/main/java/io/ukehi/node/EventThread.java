@@ -13,6 +13,9 @@ import org.agrona.concurrent.NanoClock;
 
 /**
  * Calls one listener or logger on a thread of its own. Any thread posts events, without a lock and without waiting.
+ * <p>
+ * A blocked log file must not cost an election, and a slow listener must not hide an error. So each has its own thread
+ * and a bounded queue, and a listener that stays behind misses events.
  */
 final class EventThread
 {

@@ -8,6 +8,8 @@ import java.util.concurrent.locks.LockSupport;
  * Sleeps for a quarter of the time since there was work. Nothing wakes a client whose media driver belongs to a node,
  * so a reply waits for the end of a sleep: that adds an eighth to its latency on average, and an idle client costs
  * little.
+ * <p>
+ * To wake that client, the node's duty cycle would have to know which datagrams are the client's.
  */
 final class IdleByAge implements ResetByWork
 {

@@ -5,7 +5,12 @@ import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
-/** Finds out whether a program has set up its logging, or has left it at the JDK's defaults. */
+/**
+ * Finds out whether a program has set up its logging, or has left it at the JDK's defaults.
+ * <p>
+ * A program with an error handler and without logging gets no events on its console. Up to 0.3.0 it decided alone what
+ * it printed, and other programs may read that output.
+ */
 final class JdkLogging
 {
     private JdkLogging()

@@ -25,6 +25,10 @@ import java.util.TreeMap;
  * }</pre>
  * The comparison sees types and names, but no meaning. It takes a new name in the place of an old one for a renaming,
  * and it does not notice that a constructor has become stricter. A schema is immutable.
+ * <p>
+ * The check updates the file after harmless changes, because a file that people had to update would not protect the
+ * additions that they forgot to enter. So a test writes into the source tree, and takes each version that it has seen
+ * for released.
  */
 public final class Schema
 {

@@ -11,6 +11,9 @@ import java.lang.annotation.Target;
  * rename and reorder members and constants, but never change, remove or reuse a tag.
  * <p>
  * The components of a record have no tags: their position identifies them.
+ * <p>
+ * Constants need tags because their ordinals would misread old logs in silence after a reordering, and their names
+ * would make old logs unreadable after a renaming.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -9,6 +9,9 @@ import io.ukehi.table.RefusedException;
  * <p>
  * A refusal is the command's reply. So the cluster keeps it under a request key, and a repetition with that key is
  * refused again. It has no stack trace, so a constant may hold it.
+ * <p>
+ * A refusal carries a text and no value of your types, so that clients of every build can read it. To return data with
+ * a refusal, check before you change anything, and return an ordinary reply.
  */
 public class Refused extends RefusedException
 {

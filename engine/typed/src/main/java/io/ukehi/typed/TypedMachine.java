@@ -50,6 +50,9 @@ import org.agrona.DirectBuffer;
  * The machine itself refuses bytes that it cannot decode, before a subclass sees them. It also refuses a command whose
  * rows, messages or reply cannot be encoded or exceed a limit. All codecs get the state machine version in force, so
  * old and new members agree during an upgrade.
+ * <p>
+ * A value without an encoding causes only a refusal, even if your own code has put a null into it. A client's input can
+ * make a value too long or too deep, and that must not stop a cluster.
  *
  * @param <C> the type of the commands, usually a sealed interface of records.
  * @param <Q> the type of the queries.

@@ -13,7 +13,13 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.agrona.SystemUtil;
 
-/** The settings of a node or a client. Each setting is declared once, by a call to a method of this list. */
+/**
+ * The settings of a node or a client. Each setting is declared once, by a call to a method of this list.
+ * <p>
+ * An unknown key in a file or a map is an error, but an unknown system property is only a warning. Released programs
+ * may have such properties of their own, and must still start. For the same reason, an error handler gets only the
+ * names within two letters of a setting, and the logger gets the others.
+ */
 public final class SettingList implements Iterable<Setting<?>>
 {
     /** Begins the names of all settings. */

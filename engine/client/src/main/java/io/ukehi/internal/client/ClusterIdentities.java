@@ -5,7 +5,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
 
-/** The clusters that a client's settings allow, by their identities. Without any, every cluster is allowed. */
+/**
+ * The clusters that a client's settings allow, by their identities. Without any, every cluster is allowed.
+ * <p>
+ * A client without such a setting follows a restored cluster, because clients of 0.3.0 and before do, and operators
+ * rely on that.
+ */
 public record ClusterIdentities(List<Long> identities)
 {
     /** Reads hexadecimal numbers as {@code ukehi status} prints them. Returns null if the text is no such list. */

@@ -1,6 +1,12 @@
 package io.ukehi.internal.client;
 
-/** Translates between the enumerations of the API and the generated ones of the messages, by their names. */
+/**
+ * Translates between the enumerations of the API and the generated ones of the messages, by their names.
+ * <p>
+ * The API has enumerations of its own, because the generated ones have a constant {@code NULL_VAL} that no caller
+ * expects. {@code ReplyListener}, {@code QueryListener} and {@code CommandRejectedException} still pass the generated
+ * codes. A second {@code poll} with another kind of listener would make the lambdas of released programs ambiguous.
+ */
 public final class Codes
 {
     private Codes()

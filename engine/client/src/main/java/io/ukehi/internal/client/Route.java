@@ -23,6 +23,9 @@ import org.agrona.CloseHelper;
  * tunnels, because Aeron finds only interfaces with multicast.
  * <p>
  * The thread that uses the client owns it. A name service may take many seconds, so another thread asks that.
+ * <p>
+ * Naming a port needs no change in the media driver, which may belong to another program. A client whose endpoint names
+ * an {@code interface} keeps the old socket.
  */
 final class Route
 {

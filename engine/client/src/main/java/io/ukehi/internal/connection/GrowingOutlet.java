@@ -14,6 +14,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * buffers cannot change their length, so this class opens another stream and goes on with the old one until the new one
  * is connected. A Handover then ends the old stream and begins the new one, and the {@link MessageAssembler} keeps
  * their order. If the member has no room for a longer stream, the old one stays.
+ * <p>
+ * Short term buffers alone would limit a client to 32 KiB in flight. Until its stream has grown, a long message of a
+ * quiet client takes a round trip for each 32 KiB.
  */
 public final class GrowingOutlet implements Outlet
 {

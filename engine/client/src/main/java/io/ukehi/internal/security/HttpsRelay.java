@@ -21,6 +21,9 @@ import org.agrona.CloseHelper;
  * Passes one HTTP request from a connection of TLS to the member's HTTP server, and the answer back. So a backup and
  * its token travel encrypted, to a caller that has a certificate. No request of ours has a body, so one thread does
  * both.
+ * <p>
+ * Backups use HTTPS and not the encrypted streams of Aeron, so that one implementation sends all backups, away from the
+ * duty cycle. The route for plain HTTP stays for released scripts.
  */
 final class HttpsRelay
 {

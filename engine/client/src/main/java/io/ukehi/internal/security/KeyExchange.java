@@ -26,6 +26,10 @@ import javax.net.ssl.SSLSocket;
  * </pre>
  * Each side offers the key with which the other one seals. So a side never opens with a key that it has not just
  * generated.
+ * <p>
+ * A process exchanges keys over TCP with the same address to which it sends its datagrams. So the exchange needs no
+ * member ids, no list of members and no message schema. The price is that each member listens on two TCP ports, and
+ * that only the certificate authority separates one cluster from another.
  */
 final class KeyExchange
 {

@@ -16,6 +16,9 @@ import java.util.stream.Collectors;
  * What the members have granted a client in their latest key exchanges. Each member has its own file of roles, and a
  * client cannot know here which of them leads. So it loses a right only when no member that answers grants it. The
  * keyring's threads and the driver's thread report, and the client's thread asks.
+ * <p>
+ * A member tells a client that it has lost a right by dropping the client's keys. Every client with security then asks
+ * for new keys, and the member's answer contains the role.
  */
 public final class Rights
 {

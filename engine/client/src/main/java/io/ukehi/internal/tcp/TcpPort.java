@@ -25,6 +25,9 @@ import org.agrona.CloseHelper;
  * newest, so that those which pile up cannot keep out a health check or a new client.
  * <p>
  * Virtual threads would not do: the JVM starts their carriers on demand, which fails when it has no threads left.
+ * <p>
+ * The JDK's HTTP server cannot take the connections itself. It keeps silent ones for 30 s, and can refuse only the
+ * newest one. So it listens at a further port on loopback, and each HTTP connection takes three file descriptors.
  */
 public final class TcpPort implements AutoCloseable
 {

@@ -9,6 +9,9 @@ import java.util.function.LongToIntFunction;
  * again whenever a branch is taken for the first time, as after an election, and meanwhile all other hot methods wait
  * in its queue and run slowly. All steps share the one call in {@link #run}. The compiler does not inline a call that
  * has three or more frequent targets. It costs a few nanoseconds, so use this for work per cycle or per message.
+ * <p>
+ * A JVM option against inlining would do the same. But it would not reach programs that embed a node, or would also
+ * slow down their state machines.
  */
 public final class CompiledApart
 {

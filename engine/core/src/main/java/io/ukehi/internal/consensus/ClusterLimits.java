@@ -20,6 +20,9 @@ import java.util.function.ToLongFunction;
  * <p>
  * <b>The state machine version</b> is the highest one that all members know, unless an operator holds it
  * ({@link RulesControl}). It never falls, because the state may depend on it.
+ * <p>
+ * <b>In a new cluster</b> the first entry already has a limit of the state, from the members that the leader has heard
+ * by then. The limits of timers, replies and keys wait until it has heard every member.
  */
 final class ClusterLimits
 {

@@ -371,6 +371,8 @@ final class Election
     /**
      * Whether the lease of a leader that this node has answered may still rely on it (thesis 6.4.1). Unlike leader
      * stickiness, which only gives stability, this promise survives a change of term or leader and a restart.
+     * Otherwise a restarted voter could vote while the old leader's lease is still running. That includes the vote for
+     * itself if it has just become the only voter.
      */
     private boolean isPromised()
     {

@@ -20,6 +20,9 @@ import java.util.Arrays;
  * of its term: that request may arrive at any time, and voters do not hold back for it.
  * <p>
  * Invariants: rounds in flight rise, and so do their indexes; at most {@link #MAX_IN_FLIGHT} of them.
+ * <p>
+ * Reads have rounds of their own, and so wait for a round trip between the members. Only a round that starts after a
+ * read proves that the leader still led when the read arrived.
  */
 final class ReadRounds
 {

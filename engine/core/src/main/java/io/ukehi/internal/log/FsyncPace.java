@@ -13,6 +13,9 @@ import java.util.concurrent.TimeUnit;
  * Stalls may have other causes, and a limit may end. So every change of the pause is a trial for one window. A longer
  * pause stays only if it halves the stalls. Every few seconds the pause is shortened in growing steps, until it is gone
  * or the stalls increase. Used by the writer's thread.
+ * <p>
+ * Any pause delays commands, so there is none until the disk has stalled. A throttled disk therefore stalls for a
+ * second or two before the pause begins, and briefly whenever a shorter pause is tried.
  */
 final class FsyncPace
 {

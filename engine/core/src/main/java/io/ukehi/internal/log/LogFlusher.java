@@ -13,6 +13,9 @@ import org.agrona.concurrent.Agent;
  * It has no thread; a separate thread or the simulator calls {@link #doWork()}. The duty cycle waits for it only before
  * a truncation ({@link #pause()}). After a failure the flusher does nothing more, and the duty cycle stops the node
  * with that error.
+ * <p>
+ * Only one fsync runs at a time. The file system serialises the fsyncs of one file anyway, and a slower fsync lets the
+ * next batch grow. So a command waits for up to two fsyncs, and on a throttled disk also for the pause between them.
  */
 public final class LogFlusher implements Agent
 {

@@ -10,6 +10,9 @@ import org.agrona.concurrent.NanoClock;
  * Makes an open log durable. It hands over appended entries, lets the flusher or the duty cycle write them, and knows
  * how far they are durable. It also stops both while written data is changed. Duty-cycle thread, except for the {@link
  * #flusher}.
+ * <p>
+ * With {@code ASYNC} the log does not fsync its entries until it closes, not even those of a full segment. An fsync of
+ * a whole segment is slow, and a busy log would fill the next segment meanwhile.
  */
 final class LogSync
 {

@@ -19,6 +19,11 @@ import org.agrona.concurrent.UnsafeBuffer;
  * second write.
  * <p>
  * Trailers never enter the segment's buffer, in which the duty cycle may append meanwhile. Used by the writer's thread.
+ * <p>
+ * A mark among the frames would save the second write too, but it would be lost together with them, or would make the
+ * members' files differ. Direct I/O saves only about 10 us of CPU for each fsync, and not every file system supports
+ * it. The price of trailers is that each fsync also writes about as many zeros as the longest recent batch had bytes,
+ * up to 40 KiB.
  */
 final class Trailers
 {

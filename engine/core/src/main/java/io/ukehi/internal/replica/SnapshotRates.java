@@ -5,7 +5,12 @@ import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.raft.Role;
 
-/** Sets the rates at which a replica writes and sends snapshots, and divides the writing into slices. */
+/**
+ * Sets the rates at which a replica writes and sends snapshots, and divides the writing into slices.
+ * <p>
+ * The slices are small and the rate gives way to commands, because larger or faster writes delay the fsyncs of the log.
+ * So under load a snapshot of 1 GiB may take 32 s.
+ */
 final class SnapshotRates
 {
     /** Shortest slice. For less it would not be worth to continue the task in this cycle. */

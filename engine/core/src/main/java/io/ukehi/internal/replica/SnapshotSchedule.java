@@ -24,6 +24,10 @@ import java.util.function.LongPredicate;
  * The distance between two snapshots is {@link SnapshotPolicy#entries()} times a power of two, counted from the log's
  * beginning. So members that took different snapshots, because one was down or still writing, soon have common ones
  * again. Long entries would fill the disk before such an index, and then a shorter step applies.
+ * <p>
+ * A small state also waits for a least amount of log or of time, because a busy log grows by 10,000 entries many times
+ * a second. That time is cluster time, since a time that each member measures would give no common indexes. The price
+ * is that members without a digest compare their states less often, and replay up to twice these amounts.
  */
 final class SnapshotSchedule
 {

@@ -16,6 +16,9 @@ import io.ukehi.internal.consensus.Raft;
  * <p>
  * For a while, a member also waits for an absent voter, because the cluster has one member less to spare, and that one
  * will have to catch up. A frozen state does not wait for it, since it takes more and more memory.
+ * <p>
+ * A member with checks freezes its state only when its turn begins, so that no frozen state waits in memory. The
+ * members' snapshots then have different indexes, and a transfer begins again after a change of leader.
  */
 final class SnapshotTurns
 {

@@ -15,6 +15,9 @@ import io.ukehi.internal.raft.EntryCursor;
  *   neither the key nor room for it   KEYS_FULL                            KEYS_FULL
  *   room                              APPLIED                              bars it: KEY_BARRED or KEY_FORGOTTEN
  * </pre>
+ * <p>
+ * A request to settle also bars a key that it calls forgotten. Otherwise a late copy could be applied, and the next
+ * answer would differ.
  */
 final class KeyApplier
 {

@@ -21,6 +21,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * {@link Verdict#APPLIED}, or the answer with which the key was barred. {@link Keys} has the rules.
  * <p>
  * Duty-cycle thread. Allocates on the heap only while it grows.
+ * <p>
+ * The store's tree would not fit as well: keys leave in the order in which they came, and a snapshot of a queue needs
+ * no copy of a changed record.
  */
 final class KeyTable
 {

@@ -27,6 +27,9 @@ import java.util.concurrent.TimeUnit;
  * {@code recover-quorum} leaves no trace in the log, so this class cannot know what it has lost.
  * <p>
  * Duty-cycle thread.
+ * <p>
+ * The keys lie in native memory outside the JVM's limit of direct memory. A share of that limit would lower the store's
+ * limit in clusters that never use keys.
  */
 public final class Keys
 {

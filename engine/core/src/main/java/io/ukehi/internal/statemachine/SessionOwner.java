@@ -10,6 +10,8 @@ import org.agrona.MutableDirectBuffer;
 /**
  * Who has opened a session, in entries and snapshots: the code of the role (1 byte), the length of the name (1), and
  * the name in UTF-8. A client without a certificate takes no bytes.
+ * <p>
+ * The name and the role stand only in the entry that opens the session, so that security makes no command longer.
  */
 public final class SessionOwner
 {

@@ -1,6 +1,10 @@
 package io.ukehi.internal.records;
 
-/** The limits are part of the format: members with different limits would refuse different commands. */
+/**
+ * The limits are part of the format: members with different limits would refuse different commands.
+ * <p>
+ * The limit of the depth also keeps a value from overflowing the stack of a node.
+ */
 final class Limits
 {
     static final int MAX_LENGTH = 16 * 1024 * 1024;

@@ -3,7 +3,12 @@ package io.ukehi.internal.records;
 import java.util.IdentityHashMap;
 import java.util.Map;
 
-/** Builds the coders of a value. */
+/**
+ * Builds the coders of a value.
+ * <p>
+ * Null has no encoding, because {@code Optional} already says that a value is absent. {@code Instant}, {@code UUID},
+ * enumerations and records have no default, because the year 1970 or the first constant would pass for real data.
+ */
 final class ValueFormat
 {
     private final Map<Shape, Coder> known = new IdentityHashMap<>();

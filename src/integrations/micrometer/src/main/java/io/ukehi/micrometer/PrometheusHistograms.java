@@ -19,6 +19,8 @@ import java.util.function.Supplier;
 /**
  * The histograms of one name in a registry of Prometheus. Micrometer has no meter for buckets that were counted
  * elsewhere, so they go directly to the registry below it. Only this class needs the jars of Prometheus.
+ * <p>
+ * To record each duration in a meter of Micrometer as well would cost time for every command.
  */
 final class PrometheusHistograms implements Collector
 {

@@ -23,6 +23,9 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 /**
  * Finds Ukehi's settings in Spring's environment. Names match regardless of case and separators, so {@code member-id}
  * and {@code member.id} are the same setting. The first source that has a setting in any spelling wins.
+ * <p>
+ * The starter has no class of properties, so each new setting works at once, with the node's checks and messages. The
+ * price is that an IDE does not complete the keys.
  */
 final class EnvironmentSettings
 {

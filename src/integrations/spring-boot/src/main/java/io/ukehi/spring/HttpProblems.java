@@ -21,6 +21,9 @@ import org.springframework.web.bind.annotation.RestControllerAdvice;
  * the customer whether to repeat the request. Spring asks the program's own exception handlers first.
  * <p>
  * The clients' messages name hosts and settings, so they go to the log, and never to the customer.
+ * <p>
+ * Every web service must tell "not applied" from "unknown", and Spring's own status 500 for both would tell a customer
+ * nothing.
  */
 @RestControllerAdvice
 final class HttpProblems

@@ -16,6 +16,9 @@ import java.nio.channels.DatagramChannel;
  * The JDK cannot set the two socket options for this. So this class calls the method with which it sets others, which
  * needs {@code --add-opens=java.base/sun.nio.ch=ALL-UNNAMED}. Without that flag, and on other systems, each datagram
  * takes a call of its own.
+ * <p>
+ * One call takes up to 64 KiB. So datagrams of 8,960 bytes between the members save only about 5 % of the CPU time at
+ * the highest rate, and Ukehi does not probe for them.
  */
 public final class UdpOffload
 {

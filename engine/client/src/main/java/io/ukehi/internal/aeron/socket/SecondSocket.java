@@ -25,6 +25,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * from another address than it has asked. The JDK cannot choose the source of a datagram. So the member's own address
  * gets a socket of its own, and each sender gets its answers from the socket that it has reached. Aeron reads only one
  * socket for each endpoint. Receiver's thread.
+ * <p>
+ * A socket for each address of the machine would cost a system call each in every cycle. So there are only two, and a
+ * third address does not work.
  */
 final class SecondSocket implements AutoCloseable
 {

@@ -4,7 +4,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
-/** Ends a warm-up once its minimum time has passed, and either the compilers are quiet or its maximum time is over. */
+/**
+ * Ends a warm-up once its minimum time has passed, and either the compilers are quiet or its maximum time is over.
+ * <p>
+ * Only {@code ukehi bench} waits for the compilers. {@code ukehi load} warms up for a fixed time, because it cannot see
+ * the compilers of members on other hosts, and because clients that start together must measure during the same time.
+ */
 public final class WarmUp
 {
     /** The compilers are quiet while they take less than this share of one CPU. */

@@ -56,6 +56,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <b>After a crash</b> the command can be repeated. The first step moves the directory to its own incarnation, in
  * which neither the old members nor the new ones hear it, and the last step to that of the new voters. A repetition
  * replaces its own entry, because a second one would make this log win against more complete ones.
+ * <p>
+ * <b>The operator's name</b> is needed because nothing else tells a member that has followed the lost voter as leader
+ * from a member that is left over from a drill.
  */
 public final class QuorumRecovery
 {
