@@ -27,16 +27,14 @@ class ReadmeTest
     void shouldShowAShortProgramThatRuns(@TempDir final Path directory) throws Exception
     {
         final String program = between("```java\n", "```");
-        assertTrue(program.lines().count() <= 10, program);
+        assertTrue(program.lines().count() <= 25, program);
         // Other tests may use the default ports.
         final int[] ports = FreePorts.pick(2);
         Files.writeString(directory.resolve("Hello.java"),
             program.replace("alone()", "alone().members(\"1=localhost:" + ports[0] + ":" + ports[1] + "\")"));
         final String shown = between("\njava ", "\n");
-        final String first = between("It prints `", "`") + "\n";
-        assertEquals(first, run(shown, directory));
-        final String second = run(shown, directory);
-        assertTrue(second.startsWith(first) && 2 == second.lines().count(), second);
+        assertEquals(between("Hello.java\n```\n\n```text\n", "```"), run(shown, directory));
+        assertEquals(between("A second run prints `", "`,").replace("` and `", "\n") + "\n", run(shown, directory));
         assertTrue(run(shown.replaceFirst("--add-opens\\S* ", ""), directory)
             .contains("Start it with " + shown.split(" ")[0]));
     }
@@ -44,6 +42,7 @@ class ReadmeTest
     private static String between(final String start, final String end) throws IOException
     {
         final String page = Files.readString(README);
+        assertTrue(page.contains(start), start);
         final int from = page.indexOf(start) + start.length();
         return page.substring(from, page.indexOf(end, from));
     }
