@@ -152,6 +152,7 @@ class MonitoringFilesTest
     }
 
     @Test
+    @Tag("long")
     void shouldFireTheRightAlerts() throws Exception
     {
         final Process promtool = new ProcessBuilder(Programs.assumeInstalled("promtool"), "test", "rules",

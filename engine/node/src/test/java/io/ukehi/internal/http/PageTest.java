@@ -87,6 +87,7 @@ class PageTest
     }
 
     @Test
+    @Tag("long")
     void shouldShowMembersAndKeepTheirTextsAsText() throws Exception
     {
         final FakeMember leader = new FakeMember();
