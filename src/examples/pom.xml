@@ -10,22 +10,12 @@
     <properties>
         <maven.install.skip>true</maven.install.skip>
         <maven.deploy.skip>true</maven.deploy.skip>
-        <!-- CI also runs the wallet on Spring Boot 4, with the starter as it was compiled for Spring Boot 3. -->
         <wallet.spring-boot.version>${spring-boot.version}</wallet.spring-boot.version>
     </properties>
 
-    <dependencyManagement>
-        <dependencies>
-            <dependency>
-                <groupId>org.springframework.boot</groupId><artifactId>spring-boot-dependencies</artifactId>
-                <version>${wallet.spring-boot.version}</version><type>pom</type><scope>import</scope>
-            </dependency>
-        </dependencies>
-    </dependencyManagement>
-
     <dependencies>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-spring-boot-starter</artifactId><version>${project.version}</version></dependency>
-        <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-web</artifactId></dependency>
+        <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-web</artifactId><version>${wallet.spring-boot.version}</version></dependency>
         <!-- Without it, the compiler warns of the annotations in the classes of Micrometer and Spring. -->
         <dependency><groupId>com.google.code.findbugs</groupId><artifactId>jsr305</artifactId><version>${jsr305.version}</version><scope>provided</scope></dependency>
 
@@ -50,4 +40,20 @@
             </plugin>
         </plugins>
     </build>
+
+    <profiles>
+        <profile>
+            <!-- CI also runs the wallet on Spring Boot 4, with the starter as it was compiled for Spring Boot 3. -->
+            <id>other-spring-boot</id>
+            <activation><property><name>wallet.spring-boot.version</name></property></activation>
+            <dependencyManagement>
+                <dependencies>
+                    <dependency>
+                        <groupId>org.springframework.boot</groupId><artifactId>spring-boot-dependencies</artifactId>
+                        <version>${wallet.spring-boot.version}</version><type>pom</type><scope>import</scope>
+                    </dependency>
+                </dependencies>
+            </dependencyManagement>
+        </profile>
+    </profiles>
 </project>

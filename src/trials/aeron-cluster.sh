@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
 # Aeron's own services and clients on Ukehi. AERON_CLASSES is a class path with aeron-samples and aeron-test-support of
 # the version that Ukehi uses. The tutorial has the ports 9000 to 9299. Leader changes are hidden, and sessions kept.
-#   kills SERVICE...     auction, tracking, checksum or test: the leader is killed KILLS (20) times under load
+#   kills SERVICE...     auction, tracking, checksum or test: the leader is killed KILLS (20) times under load. The default
 #   simulate SERVICE...  in SEEDS (20) simulated clusters
 #   move                 the tutorial's cluster of three stops, and its state and its running client continue on Ukehi
 . "$(dirname "$0")/common.bash"
-[ -n "${AERON_CLASSES:-}" ] && [ $# -gt 0 ] || { sed -n '2,6s/^# //p' "$trials/${0##*/}" >&2; failed=2; exit; }
+[ -n "${AERON_CLASSES:-}" ] || lacks "a class path with aeron-samples and aeron-test-support in AERON_CLASSES"
+[ $# -gt 0 ] || set -- kills auction tracking checksum test
 export UKEHI_ELECTION_TIMEOUT_MIN=400ms UKEHI_ELECTION_TIMEOUT_MAX=700ms UKEHI_IDLE_STRATEGY=WAIT
 classes="$work:$jar:${jar%.jar}-tests.jar:$tree/engine/target/lib/*:$AERON_CLASSES"
 "$jdk/bin/javac" -proc:none -cp "$classes" -d "$work" "$trials/AeronServices.java" || { failed=2; exit; }

@@ -2,7 +2,7 @@
 # Members are killed under load, while their archive is absent or full at times. Restores have the digests that the
 # cluster had at their indexes, and a damaged or missing file is named.
 . "$(dirname "$0")/common.bash"
-needs root
+needs root curl
 mounts "$0"
 kills=${KILLS:-20}
 restores=${RESTORES:-20}

@@ -31,15 +31,18 @@ failed=0
 good() { echo "good: $*"; }
 bad() { echo "BAD: $*"; failed=1; }
 
-# Ends a trial that this machine cannot run. A need is "root", a program, or a variable with the path of a program.
+# Ends a trial that this machine cannot run. all.sh and LastReleaseTest know it by these words.
+lacks() { echo "this trial needs $*" >&2; exit 2; }
+
+# A need is "root", a program, or a variable with the path of a program.
 needs()
 {
     for need; do
         case $need in
-            root) [ "$(id -u)" = 0 ] && unshare --mount true 2> /dev/null ;;
-            [A-Z]*) [ -x "${!need:-}" ] ;;
+            root) [ "$(id -u)" = 0 ] && unshare --mount --net true 2> /dev/null ;;
+            [[:upper:]]*) [ -x "${!need:-}" ] ;;
             *) command -v "$need" > /dev/null ;;
-        esac || { echo "this trial needs $need" >&2; exit 2; }
+        esac || lacks "$need"
     done
 }
 
@@ -48,8 +51,8 @@ earlier_release()
 {
     old=${OLD:-$work/release}
     [ -z "${OLD:-}" ] || return 0
-    git -C "$trials" cat-file -e "$1^{commit}" 2> /dev/null ||
-        { echo "this trial needs the commit $1, or its built tree in OLD" >&2; exit 2; }
+    git -C "$trials" cat-file -e "$1^{commit}" 2> git.txt ||
+        lacks "the commit $1, or its built tree in OLD ($(head -n 1 git.txt))"
     mkdir "$old"
     git -C "$trials/../.." archive "$1" | tar -x -C "$old"
     (cd "$old" && JAVA_HOME=$jdk ./mvnw -B -q -Dmaven.test.skip=true -Dcheckstyle.skip -pl engine -am package) \

@@ -9,6 +9,7 @@
 
 . "$(dirname "$0")/common.bash"
 needs root ip cc
+[ -c /dev/net/tun ] || lacks /dev/net/tun
 # The hosts end with the trial's own mounts, and nothing else on the machine sees them.
 mounts "$0" --net
 unset UKEHI_DRIVER_MODE UKEHI_IDLE_STRATEGY UKEHI_ELECTION_TIMEOUT_MIN UKEHI_ELECTION_TIMEOUT_MAX

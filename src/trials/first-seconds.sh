@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
 # Three new members with default settings get 10,000 commands a second. The p50 of each second is within twice its
 # steady value from the fifth second on, and again from the second one after the leader's death.
-# Two cores are too few for that, because the JIT compilers take about half of them at first. The trial then says BAD.
+# Two cores are too few for that, because the JIT compilers take about half of them at first.
 #   first-seconds.sh [SECONDS UNTIL THE KILL]   40 by default. The last ten of them give the steady value.
 . "$(dirname "$0")/common.bash"
+[ "$(nproc)" -gt 2 ] || lacks "more than two cores"
 unset UKEHI_DRIVER_MODE UKEHI_IDLE_STRATEGY UKEHI_ELECTION_TIMEOUT_MIN UKEHI_ELECTION_TIMEOUT_MAX
 seconds=${1:-40}
 

@@ -10,7 +10,7 @@ group=60999
 as() { echo setpriv "--reuid=$1" "--regid=$1" "--groups=$2"; }
 put() { $(as 60002 "$1") "$tree/ukehi" put a "$(head -c 100000 /dev/zero | tr '\0' x)" -e 1=ipc --timeout 20 2>&1; }
 refused() { local said; if ! said=$(put "$1") && [[ $said = *permissions* ]]; then good "$2"; else bad "$2: $said"; fi; }
-$(as 60002 60002) test -r "$jar" || { echo "other users cannot read $tree" >&2; exit 2; }
+$(as 60002 60002) test -r "$jar" || lacks "a checkout that other users can read"
 
 start 1 "$(members 1)" $(as 60001 $group)
 UKEHI_CLIENT_AERON_DIR= await_leader "$(clients 1)"

@@ -2,6 +2,7 @@
 # An IPC client sends 1,000,000 commands while the member beside it is killed 20 times, in turn as leader and as follower.
 # KILLS and COMMANDS change these numbers. The members have their default settings.
 . "$(dirname "$0")/common.bash"
+needs curl
 unset UKEHI_DRIVER_MODE UKEHI_IDLE_STRATEGY UKEHI_ELECTION_TIMEOUT_MIN UKEHI_ELECTION_TIMEOUT_MAX
 # With a user name of their own, these JVMs find no other member on this machine.
 export UKEHI_JAVA_OPTS=-Duser.name=trial$$ JAVA_FLAGS=-Duser.name=trial$$

@@ -7,6 +7,7 @@
 #   CACHE=2GiB  TigerBeetle advises a host's memory less 4 GiB, and at least 6 GiB for a host
 . "$(dirname "$0")/measure.bash"
 needs root ip TIGERBEETLE
+[ "$(awk '/^MemTotal/ { print $2 }' /proc/meminfo)" -gt $((15 * 1024 * 1024)) ] || lacks "16 GiB of memory"
 hosts "$0"
 name_hosts
 "$TIGERBEETLE" version

@@ -2,6 +2,7 @@
 # Three members talk through WireGuard, set up as in the manual. Needs root, wg-quick, and the module or wireguard-go.
 . "$(dirname "$0")/common.bash"
 needs root ip wg wg-quick
+unshare --net ip link add wg type wireguard 2> /dev/null || needs wireguard-go
 # The programs of the tunnels end with the trial's own processes.
 hosts "$0" --pid --fork --mount-proc
 mkdir -p /run/wireguard

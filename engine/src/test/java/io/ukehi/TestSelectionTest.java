@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.PathMatcher;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -49,6 +50,25 @@ class TestSelectionTest
         assertTrue(read(ROOT.resolve("README.md")).contains("\n" + SHORT + "\n"));
         final String page = read(ROOT.resolve("src/site/markdown/testing.md"));
         assertTrue(page.contains("`" + SHORT + "`") && page.contains("`" + LONG + "`"));
+    }
+
+    /** The scripts let Maven pass modules that lack these tests, so a renamed test would silently not run. */
+    @Test
+    void shouldHaveEachTestThatAScriptNames()
+    {
+        final List<String> names = Pattern.compile("-Dtest='?([^' ]+?)['\\s]")
+            .matcher(read(ROOT.resolve(".ci/run")) + read(ROOT.resolve(".ci/release"))).results()
+            .flatMap(option -> Stream.of(option.group(1).split(","))).toList();
+        assertTrue(names.size() > 5, names::toString);
+        final List<Path> tests = new ArrayList<>(Repository.sources("test"));
+        tests.add(ROOT.resolve("src/examples/wallet/src/test/java/com/example/wallet/WalletApplicationTest.java"));
+        for (final String name : names)
+        {
+            final String[] parts = name.split("#");
+            final PathMatcher pattern = ROOT.getFileSystem().getPathMatcher("glob:**/" + parts[0] + ".java");
+            assertTrue(tests.stream().filter(pattern::matches)
+                .anyMatch(file -> read(file).contains(parts.length > 1 ? " " + parts[1] + "(" : "Test")), name);
+        }
     }
 
     /** Surefire looks for tests only in classes with such names. */

@@ -26,13 +26,17 @@ class TutorialTest
     }
 
     @Test
-    void shouldGiveTheWalletTheVersionOfThisBuild() throws IOException
+    void shouldGiveEachExampleTheVersionOfThisBuild() throws IOException
     {
         final Path examples = Repository.ROOT.resolve("src/examples");
         final Matcher version =
             Pattern.compile("<version>(.+?)<").matcher(Files.readString(examples.resolve("pom.xml")));
         assertTrue(version.find());
-        assertTrue(Files.readString(examples.resolve("wallet/pom.xml")).contains("ukehi.version>" + version.group(1)));
+        for (final String name : List.of("wallet", "ledger", "order-book", "topic-link"))
+        {
+            final String pom = Files.readString(examples.resolve(name).resolve("pom.xml"));
+            assertTrue(pom.contains("ukehi.version>" + version.group(1)), name);
+        }
     }
 
     @Test
