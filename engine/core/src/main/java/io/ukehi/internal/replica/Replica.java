@@ -120,7 +120,8 @@ public final class Replica
         this.checks = new Checks(memberId, raft, log, applier, limits.checks(), listener);
         this.decisions = new Decisions(raft, applier);
         this.timers = new TimerTrigger(raft, applier, decisions, applyLimit);
-        this.gate = new SessionGate(raft, applier, pending, decisions, listener, limits.sessions(), this::isRecovering);
+        this.gate = new SessionGate(
+            raft, log, applier, pending, decisions, listener, limits.sessions(), this::isRecovering);
         this.reads = new PendingReads(raft, applier, checks, listener, applyLimit, limits.readQueueLength());
     }
 

@@ -10,6 +10,7 @@ import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.raft.ClusterVersion;
 import io.ukehi.internal.raft.EntryType;
+import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.statemachine.ClaimResult;
 import io.ukehi.internal.statemachine.CommandApplier;
@@ -56,6 +57,7 @@ public final class SessionGate
         SessionOpenEntryEncoder.BLOCK_LENGTH + SenderClaim.MAX_LENGTH + SessionOwner.MAX_LENGTH);
 
     private final Raft raft;
+    private final RaftLog log;
     private final CommandApplier applier;
     private final Sessions sessions;
     private final PendingProposals pending;
@@ -70,6 +72,8 @@ public final class SessionGate
     private final SessionCloseEntryEncoder closeEntry = new SessionCloseEntryEncoder();
     private long keepAliveDueNs;
     private boolean isKeepAliveDueKnown;
+    /** The end of the log when the last round of keep-alives began. */
+    private long roundIndex;
     /** Sessions that were requested in this term, and whose entries are not applied yet. */
     private int opensInFlight;
     private long opensTerm;
@@ -79,6 +83,7 @@ public final class SessionGate
 
     SessionGate(
         final Raft raft,
+        final RaftLog log,
         final CommandApplier applier,
         final PendingProposals pending,
         final Decisions decisions,
@@ -87,6 +92,7 @@ public final class SessionGate
         final BooleanSupplier isRecovering)
     {
         this.raft = raft;
+        this.log = log;
         this.applier = applier;
         this.sessions = applier.sessions();
         this.pending = pending;
@@ -506,6 +512,10 @@ public final class SessionGate
         isKeepAliveDueKnown = true;
         keepAliveDueNs = nowNs + KEEP_ALIVE_INTERVAL_NS;
         shortageRounds = Math.max(0, shortageRounds - 1);
+        // While committing or applying waits, the log is ahead of the silence that is known here.
+        final boolean isBehind =
+            applier.isWaitingForReader() || null != applier.undecidedFailure() || applier.appliedIndex() < roundIndex;
+        roundIndex = log.lastIndex();
         int proposed = 0;
         int count = 0;
         boolean isAnyAway = false;
@@ -533,9 +543,7 @@ public final class SessionGate
             final boolean isPresent = clients.isPresent(session.clientId()) &&
                 (!isHoarding(session) || clients.isWaitingForOthers(session.clientId()));
             isAnyAway |= !isPresent;
-            // While applying waits, the log is ahead of the silence that is known here.
-            if (isPresent && (applier.isWaitingForReader() || null != applier.undecidedFailure() ||
-                sessions.silenceNs(session) > session.timeoutNs() / KEEP_ALIVES_IN_TIMEOUT))
+            if (isPresent && (isBehind || sessions.silenceNs(session) > session.timeoutNs() / KEEP_ALIVES_IN_TIMEOUT))
             {
                 entry.putLong(count++ * SessionKeepAliveEntryEncoder.BLOCK_LENGTH, session.id(), LITTLE_ENDIAN);
                 if (KEEP_ALIVES_IN_ENTRY == count)

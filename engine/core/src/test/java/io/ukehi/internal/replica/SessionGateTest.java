@@ -461,4 +461,20 @@ class SessionGateTest
         pass(3_000);
         assertEquals(last, log.lastIndex(), "nothing to be kept, nothing written");
     }
+
+    @Test
+    void shouldKeepASessionAliveWhileTheLeaderCannotCommit()
+    {
+        final long session = open(ALICE);
+        open(BOB);
+        present.remove(BOB);
+        log.holdFlushes(true);
+        pass(5_000);
+        log.holdFlushes(false);
+        log.completeFlush();
+        pass(100);
+
+        assertEquals(List.of("machine: closed", "expired 1002"), told);
+        assertNotNull(replica.sessions().get(session));
+    }
 }
