@@ -6,8 +6,8 @@ package io.ukehi.client;
  * @param checkedIndex    the last check at which it had the state of a majority; 0 if there was none since its start.
  * @param differentIndex  an index at which its state differs from another voter's, while no majority is known to have
  *                        its state; otherwise 0.
- * @param undecidedIndex  the entry that has failed on this member, and about which no majority has decided for
- *                        seconds; otherwise 0.
+ * @param undecidedIndex  the failed entry at which this member has waited for seconds for a majority to decide;
+ *                        otherwise 0.
  * @param differenceCount how often it has found different states since its start, also if the other member was wrong.
  */
 public record MemberChecks(long checkedIndex, long differentIndex, long undecidedIndex, long differenceCount)

@@ -86,7 +86,7 @@ class FailuresTest extends ThreeMembers
     void shouldApplyACommandWhoseRecordOfFailureWasNeverCommitted()
     {
         begin(FailuresTest::faulty);
-        offer("pay");
+        final long index = offer("pay");
         while (null == one.replica.raft().findings().nextFailure())
         {
             run(1);
@@ -102,9 +102,12 @@ class FailuresTest extends ThreeMembers
         two.start(new Build());
         three.start(new Build());
         run(15_000);
+        assertEquals(index, one.replica.checks().undecidedIndex());
+        assertContains(one.warnings, "failure of entry " + index);
         one.isDeaf = false;
         run(2000);
         assertAllHave(1);
+        assertEquals(0, one.replica.checks().undecidedIndex());
     }
 
     @Test

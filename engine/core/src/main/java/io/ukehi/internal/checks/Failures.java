@@ -42,6 +42,8 @@ final class Failures
     private long loadedIndex;
     /** The last entry whose failure was in the log before this member began to apply it. */
     private long announcedIndex;
+    /** The entry at or before which the member waits for a majority; 0 if it does not wait. */
+    private long waitingIndex;
     private long waitingSinceNs;
     private long toldIndex;
 
@@ -70,6 +72,7 @@ final class Failures
     {
         loadedIndex = index;
         reports.own.failure = null;
+        waitingIndex = 0;
     }
 
     /** The last entry that may be applied now. The applier knows only the next failure, so it pauses there. */
@@ -123,8 +126,9 @@ final class Failures
         final Failure own = applier.undecidedFailure();
         if (null != own && null == reports.own.failure)
         {
-            onFailed(own, isReplaying, nowNs);
+            onFailed(own, isReplaying);
         }
+        noteWait(own, nowNs);
         while (nextIndex() <= loadedIndex && raft.findings().nextFailure().position() <= raft.commitIndex())
         {
             raft.findings().onFailureFollowed();
@@ -150,8 +154,21 @@ final class Failures
 
     long overdueIndex(final long nowNs)
     {
-        final Failure own = reports.own.failure;
-        return null != own && nowNs - waitingSinceNs >= LONG_WAIT_NS ? own.index() : 0;
+        return nowNs - waitingSinceNs >= LONG_WAIT_NS ? waitingIndex : 0;
+    }
+
+    private void noteWait(final Failure own, final long nowNs)
+    {
+        final boolean isBeforeRecord = null == own && isWaiting() && nextIndex() > applier.appliedIndex();
+        final long index = null != own ? own.index() : isBeforeRecord ? nextIndex() : 0;
+        waitingSinceNs = index == waitingIndex ? waitingSinceNs : nowNs;
+        waitingIndex = index;
+        if (isBeforeRecord && toldIndex != index && overdueIndex(nowNs) == index)
+        {
+            toldIndex = index;
+            listener.onUndecided("member " + memberId + " applies nothing until a majority has stored the failure of " +
+                "entry " + index + ". Start the absent members, and give full disks room");
+        }
     }
 
     private void tellOfLongWait(final long index, final long nowNs)
@@ -169,11 +186,10 @@ final class Failures
         }
     }
 
-    private void onFailed(final Failure own, final boolean isReplaying, final long nowNs)
+    private void onFailed(final Failure own, final boolean isReplaying)
     {
         reports.own.failure = own;
         reports.onChanged();
-        waitingSinceNs = nowNs;
         if (null != applier.failedCalls().thrown())
         {
             listener.onCallFailed(applier.failedCalls().thrown());
@@ -225,6 +241,7 @@ final class Failures
     {
         count += isReplaying ? 0 : 1;
         reports.own.failure = null;
+        waitingIndex = 0;
         applier.onFailureDecided();
         return 1;
     }
