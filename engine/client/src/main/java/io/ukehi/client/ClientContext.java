@@ -753,8 +753,9 @@ public final class ClientContext
 
     /**
      * Sets the handler for errors on the client's threads. With null they go to the {@link System.Logger} named
-     * {@code io.ukehi.client}. It is not an error if the media driver stops: the client waits for the next driver. An
-     * Aeron client of the application has its own handler.
+     * {@code io.ukehi.client}, or to the standard error once the JVM has begun to exit. The handler or the logger must
+     * not block, because the same thread keeps the session alive. It is not an error if the media driver stops: the
+     * client waits for the next driver. An Aeron client of the application has its own handler.
      */
     public ClientContext errorHandler(final ErrorHandler handler)
     {

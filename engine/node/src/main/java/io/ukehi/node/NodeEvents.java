@@ -2,6 +2,7 @@ package io.ukehi.node;
 
 import io.ukehi.internal.events.ErrorPrinter;
 import io.ukehi.internal.events.EventLine;
+import io.ukehi.internal.os.ThisProcess;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.RaftListener;
 import io.ukehi.internal.report.ErrorLog;
@@ -141,7 +142,7 @@ final class NodeEvents
 
     private void write(final Level level, final String text, final Throwable error)
     {
-        if (Level.INFO != level && !context.hasOwnLogger() && isJvmEnding())
+        if (Level.INFO != level && !context.hasOwnLogger() && ThisProcess.isEnding())
         {
             // The JDK's logging drops its handlers in a shutdown hook, and programs close their nodes in another.
             System.err.println(EventLine.of(Level.ERROR == level ? EventLine.Level.ERROR : EventLine.Level.WARN, text));
@@ -157,19 +158,6 @@ final class NodeEvents
     {
         return context.hasOwnErrorHandler() && !context.hasOwnLogger() &&
             JdkLogging.isAtDefaults(context.logger().getName());
-    }
-
-    private static boolean isJvmEnding()
-    {
-        try
-        {
-            Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
-            return false;
-        }
-        catch (final IllegalStateException ignore)
-        {
-            return true;
-        }
     }
 
     private void tell(final EventThread.Kind kind, final Consumer<NodeListener> event)

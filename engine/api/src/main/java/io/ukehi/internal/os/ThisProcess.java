@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Describes the running process for people. */
+/** Tells about the running process. */
 public final class ThisProcess
 {
     private static final int MAX_NAME_LENGTH = 64;
@@ -18,6 +18,20 @@ public final class ThisProcess
     {
         final String name = "process " + ProcessHandle.current().pid() + host().replaceAll("[^ -~]", "?");
         return name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH));
+    }
+
+    /** Whether the JVM has begun to run its shutdown hooks. */
+    public static boolean isEnding()
+    {
+        try
+        {
+            Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
+            return false;
+        }
+        catch (final IllegalStateException ignore)
+        {
+            return true;
+        }
     }
 
     private static String host()

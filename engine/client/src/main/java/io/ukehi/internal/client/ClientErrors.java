@@ -3,6 +3,7 @@ package io.ukehi.internal.client;
 import io.aeron.exceptions.TimeoutException;
 import io.ukehi.internal.events.ErrorPrinter;
 import io.ukehi.internal.events.EventLine;
+import io.ukehi.internal.os.ThisProcess;
 import java.lang.System.Logger.Level;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.AgentTerminationException;
@@ -19,7 +20,20 @@ public final class ClientErrors
     /** For errors of the program's callbacks and of the client's threads, which need their stack traces. */
     public static void log(final Throwable error)
     {
-        System.getLogger(LOGGER).log(Level.ERROR, EventLine.describe(error), error);
+        write(Level.ERROR, EventLine.describe(error), error);
+    }
+
+    private static void write(final Level level, final String text, final Throwable error)
+    {
+        if (ThisProcess.isEnding())
+        {
+            // The JDK's logging drops its handlers in a shutdown hook, and programs close their clients in another.
+            System.err.println(EventLine.of(Level.ERROR == level ? EventLine.Level.ERROR : EventLine.Level.WARN, text));
+        }
+        else
+        {
+            System.getLogger(LOGGER).log(level, text, error);
+        }
     }
 
     /**
@@ -33,7 +47,7 @@ public final class ClientErrors
             return settings.errorHandler();
         }
         return withoutEndOfDriver(
-            new ErrorPrinter((text, error) -> System.getLogger(LOGGER).log(Level.WARNING, text), System::nanoTime));
+            new ErrorPrinter((text, error) -> write(Level.WARNING, text, null), System::nanoTime));
     }
 
     /** Passes on all errors but those that only tell that the media driver has stopped. */

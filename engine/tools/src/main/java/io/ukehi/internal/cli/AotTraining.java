@@ -4,6 +4,7 @@ import io.ukehi.cli.UkehiTool;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.cli.common.Arguments;
+import io.ukehi.internal.cli.common.ClusterOptions;
 import io.ukehi.internal.cli.common.StandardOutput;
 import io.ukehi.internal.cli.kv.ScanCommand;
 import io.ukehi.internal.cli.load.LoadObserver;
@@ -99,7 +100,7 @@ final class AotTraining
     /** The restarted member recovers its log, loads its snapshot and joins again during the last load. */
     private static void load(final UkehiNode restarted, final Path directory)
     {
-        try (UkehiClient client = UkehiClient.connect(new ClientContext().embeddedDriver(true));
+        try (UkehiClient client = UkehiClient.connect(ClusterOptions.newClientContext().embeddedDriver(true));
             DemoLoad load = new DemoLoad(client, VALUE_LENGTH))
         {
             final Runnable write = () ->

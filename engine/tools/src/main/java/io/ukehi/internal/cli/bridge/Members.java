@@ -3,6 +3,7 @@ package io.ukehi.internal.cli.bridge;
 import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.ukehi.bridge.ServiceBridge;
 import io.ukehi.client.ClientContext;
+import io.ukehi.internal.cli.common.ClusterOptions;
 import io.ukehi.internal.cli.offline.ClusterRestore;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.internal.settings.Settings;
@@ -73,7 +74,8 @@ final class Members
     /** By default a client listens at all addresses of the machine. */
     ClientContext clientSettings()
     {
-        return Settings.withDefaults(ClientContext::new).endpoints(addresses.replaceAll(":[0-9]+:", ":"))
+        return Settings.withDefaults(ClusterOptions::newClientContext)
+            .endpoints(addresses.replaceAll(":[0-9]+:", ":"))
             .responseChannel("aeron:udp?endpoint=localhost:0");
     }
 
