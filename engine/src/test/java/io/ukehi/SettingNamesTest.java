@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Messages tell operators which setting to change. Packages below that of the settings have only their names. */
@@ -22,6 +23,7 @@ class SettingNamesTest
     private static final Pattern DECLARATION = Pattern.compile("\\w+ = \"(ukehi\\.[a-z.]+)\"");
 
     @Test
+    @Tag("long")
     void shouldNameOnlySettingsThatExist() throws IOException
     {
         final List<String> sources = new ArrayList<>();

@@ -10,6 +10,7 @@ import io.ukehi.sim.Simulate;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The build picks the classes of the simulator's jar by their names. A user has only that jar and the engine's. */
@@ -18,6 +19,7 @@ class SimulatorJarTest
     private static final Path TARGET = Repository.ROOT.resolve("engine/target");
 
     @Test
+    @Tag("long")
     void shouldHaveEveryClassThatTheSimulatorUses()
     {
         final JavaClasses jar = new ClassFileImporter().importPath(TARGET.resolve("simulator"));

@@ -40,7 +40,7 @@ class TestSelectionTest
     {
         assertEquals(List.of(SHORT, LONG + " -Dukehi.sim.further.seed=\"$seed\""),
             read(ROOT.resolve(".ci/run")).lines()
-            .filter(line -> line.startsWith("time ./mvnw")).map(line -> line.substring(line.indexOf("./mvnw"))).toList());
+            .filter(line -> line.startsWith("time ./mvnw")).map(line -> line.substring("time ".length())).toList());
         // The first leaves out what the second one chooses, and the second leaves out nothing.
         final String profiles = read(ROOT.resolve("pom.xml")).replaceAll("(?s).*<profiles>|<!--.*?-->|\\s", "");
         assertTrue(profiles.matches(

@@ -26,18 +26,21 @@ class JmhMainTest
 
     /** The first JVM lacks that flag here, so the fork cannot inherit it. */
     @Test
+    @Tag("long")
     void shouldGiveAForkTheFlagForAgronaBesideTheFlagsOfTheUser() throws Exception
     {
         assertPrints(0, BRIEFLY + "-p length=64 -jvmArgsPrepend -Dchosen=1", JmhMain.OPENS + " -Dchosen=1", "ns/op");
     }
 
     @Test
+    @Tag("long")
     void shouldExitWithOneWhenABenchmarkFails() throws Exception
     {
         assertPrints(1, BRIEFLY + "-p length=many -v SILENT", "a benchmark has failed", "\"many\"");
     }
 
     @Test
+    @Tag("long")
     void shouldRunNothingWhenTheCommandLineIsWrong() throws Exception
     {
         assertPrints(2, "Ledgre " + BRIEFLY, "no benchmark matches \"Ledgre\"");
@@ -47,6 +50,7 @@ class JmhMainTest
     }
 
     @Test
+    @Tag("long")
     void shouldListTheBenchmarksAndExplainItself() throws Exception
     {
         assertPrints(0, "-l", "LedgerBenchmark.transfer", "RaftCommitBenchmark.commit");

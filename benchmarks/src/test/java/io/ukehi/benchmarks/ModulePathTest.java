@@ -21,6 +21,7 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -124,6 +125,7 @@ class ModulePathTest
 
     @Test
     @Timeout(120)
+    @Tag("long")
     void shouldRunANodeAndAClient() throws Exception
     {
         write("module-info", MODULE);

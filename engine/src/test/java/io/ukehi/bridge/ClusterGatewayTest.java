@@ -337,6 +337,7 @@ class ClusterGatewayTest
     }
 
     @Test
+    @Tag("long")
     void shouldNeedTheRoleAdminInASecuredCluster() throws Exception
     {
         final String ofMember = certificate("member", ClientIdentity.Role.MEMBER);
@@ -391,6 +392,7 @@ class ClusterGatewayTest
     }
 
     @Test
+    @Tag("long")
     void shouldHoldTheServiceBackWhileShortRequestsHaveLongAnswers()
     {
         start(1, context -> context.pushRetention(1024 * 1024));

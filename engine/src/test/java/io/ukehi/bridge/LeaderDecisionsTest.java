@@ -74,6 +74,7 @@ class LeaderDecisionsTest
     }
 
     @Test
+    @Tag("long")
     void shouldReplayTheLeadersTimersOnceAndEndAllSessionsAtARestart()
     {
         final Client client = start(1, 1, context -> context);
@@ -129,6 +130,7 @@ class LeaderDecisionsTest
     }
 
     @Test
+    @Tag("long")
     void shouldKeepATimerThatTheServiceMovesWhileItsDecisionIsInFlight()
     {
         start(1, 1, context -> context.applyLimit(1));

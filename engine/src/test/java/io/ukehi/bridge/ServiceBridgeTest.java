@@ -310,6 +310,7 @@ class ServiceBridgeTest
     }
 
     @Test
+    @Tag("long")
     void shouldRunAllEventsItselfIfEveryMemberDecides()
     {
         begin(ServiceBridge::decideOnEveryMember);

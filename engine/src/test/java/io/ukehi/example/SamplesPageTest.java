@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,6 +17,7 @@ class SamplesPageTest
     private static final Pattern SAMPLE = Pattern.compile("```java\n((?:import [^\n]+\n)*)(.*?)```", Pattern.DOTALL);
 
     @Test
+    @Tag("long")
     void shouldShowSamplesThatCompile(@TempDir final Path directory)
     {
         final StringBuilder programs = new StringBuilder();

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The manual's page on testing a state machine: its program is the one that is tested. */
@@ -30,6 +31,7 @@ class SimulatorPageTest
     }
 
     @Test
+    @Tag("long")
     void shouldBreakNoRuleWithTheLedger()
     {
         System.out.println("ukehi.sim.seed=" + SEED);

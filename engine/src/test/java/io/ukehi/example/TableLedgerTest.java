@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,6 +50,7 @@ class TableLedgerTest
     }
 
     @Test
+    @Tag("long")
     void shouldShowAWalkThatCompilesInTheManual(@TempDir final Path directory)
     {
         assertEquals(1, PagePrograms.compile(Manual.page("tables.md"), directory));

@@ -77,6 +77,7 @@ class TopicLinkTest
     }
 
     @Test
+    @Tag("long")
     void shouldPassEachMessageOnceWhenAnotherLinkTakesOver(@TempDir final Path directory) throws IOException
     {
         final Journal first = new Journal();

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The symptoms on the page are texts that the product prints, so that a reader finds them. */
@@ -27,6 +28,7 @@ class TroubleshootingPageTest
     }
 
     @Test
+    @Tag("long")
     void shouldQuoteWhatTheProductPrints() throws IOException
     {
         final String texts = texts();

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +41,7 @@ class TutorialTest
     }
 
     @Test
+    @Tag("long")
     void shouldShowTypedProgramsThatCompile(@TempDir final Path directory)
     {
         assertEquals(4, PagePrograms.compile(Manual.page("typed.md"), directory));

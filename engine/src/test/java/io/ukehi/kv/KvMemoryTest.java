@@ -118,6 +118,7 @@ class KvMemoryTest
     }
 
     @Test
+    @Tag("long")
     void shouldHaveMemoryForAsManyLocksAsItAccepts()
     {
         int count = 0;

@@ -110,6 +110,7 @@ class ClientBudgetTest
     }
 
     @Test
+    @Tag("long")
     void shouldConnectThroughAnEndpointThatNamesJumboFrames() throws IOException
     {
         start(1408);
@@ -121,6 +122,7 @@ class ClientBudgetTest
     }
 
     @Test
+    @Tag("long")
     void shouldRefuseAStreamWithVeryLongTermsBeforeItHasAFile() throws IOException
     {
         start(1408);

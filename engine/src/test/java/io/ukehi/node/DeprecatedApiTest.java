@@ -39,6 +39,7 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -113,6 +114,7 @@ class DeprecatedApiTest
     }
 
     @Test
+    @Tag("long")
     void shouldAnswerAnOperatorAlike()
     {
         assertSameAnswer(client.transferLeadership(1, TIMEOUT), client.transferLeadership(1, TIMEOUT_NS));

@@ -163,6 +163,7 @@ class KeysAndNamesTest
     }
 
     @Test
+    @Tag("long")
     void shouldKnowEachNumberWhetherOrNotTheCommandCarriesIt()
     {
         cluster.start().awaitLeader();
@@ -193,6 +194,7 @@ class KeysAndNamesTest
     }
 
     @Test
+    @Tag("long")
     void shouldSendNothingOfACommandWhoseRangeIsNotInItsBuffer()
     {
         cluster.start().awaitLeader();
@@ -207,6 +209,7 @@ class KeysAndNamesTest
     }
 
     @Test
+    @Tag("long")
     void shouldReportTheErrorsOfANodesClientAsThoseOfTheNode()
     {
         final CompletableFuture<Throwable> reported = new CompletableFuture<>();
@@ -262,6 +265,7 @@ class KeysAndNamesTest
     }
 
     @Test
+    @Tag("long")
     void shouldLeaveNoGapAndRemoveANameOnlyWhenItIsUnused()
     {
         final AsyncClient named = cluster.start(1).client(new ClientContext().sender("link"));
@@ -303,6 +307,7 @@ class KeysAndNamesTest
     }
 
     @Test
+    @Tag("long")
     void shouldSendNoNumberUntilEveryOneThatHasFailedIsSent()
     {
         final AsyncClient named = cluster.start(1).client(new ClientContext().sender("link"));
@@ -338,6 +343,7 @@ class KeysAndNamesTest
     }
 
     @Test
+    @Tag("long")
     void shouldKeepAReplyForTheSuccessorIfItsListenerHasThrown()
     {
         cluster.start().awaitLeader();
@@ -363,6 +369,7 @@ class KeysAndNamesTest
     }
 
     @Test
+    @Tag("long")
     void shouldGoOnAfterAnUnknownOutcomeAlthoughItsReplyTakesAllRoom()
     {
         cluster.start().awaitLeader();

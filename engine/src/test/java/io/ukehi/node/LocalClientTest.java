@@ -152,6 +152,7 @@ class LocalClientTest
     }
 
     @Test
+    @Tag("long")
     void shouldKeepItsSessionWhileItsMemberIsDownAndReturnToIpc() throws Exception
     {
         try (TestCluster cluster = new TestCluster(directory, 3).start();

@@ -70,6 +70,7 @@ class NodeDamageTest
 
     /** The scrub finds the damage, without a read or a restart. */
     @Test
+    @Tag("long")
     void shouldReportADamagedEntryWhileItRunsAndCountItsRepair() throws Exception
     {
         try (TestCluster cluster = new TestCluster(directory, 3)

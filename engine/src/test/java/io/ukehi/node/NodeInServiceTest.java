@@ -207,6 +207,7 @@ class NodeInServiceTest implements NodeListener, System.Logger
 
     /** A full pipe blocks the logger and the error handler alike. */
     @Test
+    @Tag("long")
     void shouldServeWhileTheLoggerAndTheErrorHandlerAreStuck() throws Exception
     {
         written = new CompletableFuture<>();

@@ -189,6 +189,7 @@ class NodeMembersTest
     }
 
     @Test
+    @Tag("long")
     void shouldRefuseWithAReasonWhatCannotBe() throws Exception
     {
         try (TestCluster cluster = cluster(3, 1))
@@ -217,6 +218,7 @@ class NodeMembersTest
     }
 
     @Test
+    @Tag("long")
     void shouldFindAMemberAtItsNewAddress() throws Exception
     {
         try (TestCluster cluster = cluster(3, 0))
@@ -398,6 +400,7 @@ class NodeMembersTest
 
     /** With timeouts so long that nobody could have found out by himself. */
     @Test
+    @Tag("long")
     void shouldHandOverBeforeALeaderCloses() throws Exception
     {
         try (TestCluster cluster = cluster(3, 0).settings(context -> context

@@ -205,6 +205,7 @@ class SecurityTest
     }
 
     @Test
+    @Tag("long")
     void shouldKeepKeysAndNamesToTheirCertificatesAndShareThoseOfTheMembers() throws Exception
     {
         start(3, this::secure);
@@ -227,6 +228,7 @@ class SecurityTest
     }
 
     @Test
+    @Tag("long")
     void shouldServeANodesOwnClientWithoutIpc() throws Exception
     {
         final UkehiNode leader = start(3, context -> secure(context).ipcIngress(false));
@@ -249,6 +251,7 @@ class SecurityTest
     }
 
     @Test
+    @Tag("long")
     void shouldAnswerHttpsOnlyToItsOwnCertificatesAndStillAskForTheToken() throws Exception
     {
         final Path token =
@@ -407,6 +410,7 @@ class SecurityTest
 
     /** A member that has never been heard may be an older one. */
     @Test
+    @Tag("long")
     void shouldWriteNoNameWhileOlderMembersCanTakePart() throws Exception
     {
         final List<ClientIdentity> senders = new CopyOnWriteArrayList<>();

@@ -211,6 +211,7 @@ class UkehiGroupsTest
     }
 
     @Test
+    @Tag("long")
     void shouldGoOnWithTheOtherGroupsWhenTheDiskOfOneFails() throws Exception
     {
         try (GroupsCluster cluster = new GroupsCluster(directory, 1, 2)

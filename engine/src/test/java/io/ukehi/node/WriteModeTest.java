@@ -8,6 +8,7 @@ import io.ukehi.log.WriteMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -24,6 +25,7 @@ class WriteModeTest
     private Path directory;
 
     @Test
+    @Tag("long")
     void shouldMapTheLogAsTheSettingsOfEachStartSay() throws Exception
     {
         final String members = NodeContext.membersOnFreePorts(1);

@@ -274,6 +274,7 @@ class ReplayTest
     }
 
     @Test
+    @Tag("long")
     void shouldCompileTheProgramOfTheManual(@TempDir final Path classes)
     {
         assertEquals(1, PagePrograms.compile(Manual.section(Manual.page("backup.md"), "Replay"), classes));

@@ -7,6 +7,7 @@ import io.ukehi.statemachine.StateMachine;
 import io.ukehi.testkit.FaultySet;
 import java.util.random.RandomGenerator;
 import org.agrona.MutableDirectBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -35,6 +36,7 @@ class BlameTest
         "DOES_NOT_FREEZE, Freeze the state in onTakeSnapshot",
         "WRITES_THE_TIME, Look for a clock",
     })
+    @Tag("long")
     void shouldBeginWithTheStateMachinesMistake(final FaultySet.Mistake mistake, final String text)
     {
         final String first = assertThrows(Violation.class, () -> Simulate.check(new Sets(mistake), 1, 2, 2000))

@@ -9,6 +9,7 @@ import io.ukehi.internal.log.SegmentedLog;
 import io.ukehi.log.Durability;
 import io.ukehi.log.StorageException;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -133,6 +134,7 @@ class RestartAfterFailedFsyncTest
     }
 
     @Test
+    @Tag("long")
     void shouldNotTakeForCommittedWhatCameBackAfterATruncation()
     {
         final UnsafeBuffer payload = new UnsafeBuffer(new byte[256]);

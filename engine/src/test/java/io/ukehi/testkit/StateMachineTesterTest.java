@@ -168,6 +168,7 @@ class StateMachineTesterTest
     }
 
     @Test
+    @Tag("long")
     void shouldWriteASnapshotOfManyMegabytesWhileTimeStandsStill()
     {
         final StateMachineTester<Counter> tester = new StateMachineTester<>(() -> new Counter()

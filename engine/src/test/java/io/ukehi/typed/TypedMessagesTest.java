@@ -17,6 +17,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -144,6 +145,7 @@ class TypedMessagesTest
 
     /** The members drop what the client has not asked for, which shows that the client has not hoarded it. */
     @Test
+    @Tag("long")
     void shouldTakeNoMoreMessagesWhileTheListenerIsBehindAndGoOnWithOtherCalls()
     {
         final int count = 100;

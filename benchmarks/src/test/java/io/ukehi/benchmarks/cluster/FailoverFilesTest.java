@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ class FailoverFilesTest
     }
 
     @Test
+    @Tag("long")
     void shouldWriteALineForEachKillAndAPictureOfAll(@TempDir final Path directory) throws IOException
     {
         files.add("a", kill(200));

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.statemachine.StateMachineException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -54,6 +55,7 @@ class SnapshotMistakesTest
         "QUERY_CHANGES_STATE, true, onQuery must not change the state",
         "QUERY_CHANGES_STATE, false, a query that changes the state",
     })
+    @Tag("long")
     void shouldNameTheMistake(final FaultySet.Mistake mistake, final boolean hasDigest, final String text)
     {
         final AssertionError error = assertThrows(AssertionError.class, () -> run(mistake, hasDigest));

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -102,6 +103,7 @@ class StaleCacheTest
 
     @ParameterizedTest
     @CsvSource({"true, 000.", "true, 01010.", "true, 1.000.", "false, 0a0a.", "false, 1020a."})
+    @Tag("long")
     void shouldFindACacheThatTheLoaderKeeps(final boolean isFilledByCommands, final String script)
     {
         run(isFilledByCommands, true, script);

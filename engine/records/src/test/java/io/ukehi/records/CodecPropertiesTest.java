@@ -97,6 +97,7 @@ class CodecPropertiesTest
     }
 
     @Test
+    @org.junit.jupiter.api.Tag("long")
     void shouldWriteTheSameBytesIntoEveryKindOfBufferAndTouchNoOthers()
     {
         final Codec<Tree> codec = Codec.of(Tree.class);

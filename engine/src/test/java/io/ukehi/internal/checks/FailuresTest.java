@@ -13,6 +13,7 @@ import io.ukehi.statemachine.StateMachine;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -58,6 +59,7 @@ class FailuresTest extends ThreeMembers
     }
 
     @Test
+    @Tag("long")
     void shouldTellOfAFailureOnlyWhenItSurvivesTheLossOfAllProcesses()
     {
         int orders = 0;

@@ -212,6 +212,7 @@ class FirstWeekTest
     }
 
     @Test
+    @Tag("long")
     void shouldStartDespiteTheSegmentsOfAnEarlierCopyAndSalvageWithTheSnapshot() throws IOException
     {
         final Path data = directory.resolve("data");

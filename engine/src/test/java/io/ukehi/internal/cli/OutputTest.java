@@ -294,6 +294,7 @@ class OutputTest
     }
 
     @Test
+    @Tag("long")
     void shouldEscapeControlCharactersOnlyForATerminal()
     {
         final String value = "\u001b[2J\u009b\r\u00fc\\\t\r\n";

@@ -68,6 +68,7 @@ class KvModelTest
     }
 
     @Test
+    @Tag("long")
     void shouldAnswerAsATreeMapWouldWhenValuesAreLarge()
     {
         for (int seed = 1; seed <= 4; seed++)

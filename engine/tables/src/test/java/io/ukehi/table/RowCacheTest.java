@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RowCacheTest
@@ -42,6 +43,7 @@ class RowCacheTest
     }
 
     @Test
+    @Tag("long")
     void shouldFindNearlyAllRowsWithoutTheTreeInTheMemoryThatTheManualNames()
     {
         for (final IntFunction<byte[]> keys : new Keys[]{RowCacheTest::name, ScriptedMachine::key})
@@ -62,6 +64,7 @@ class RowCacheTest
     }
 
     @Test
+    @Tag("long")
     void shouldStayWithinItsLimitAndStillFindEveryRow()
     {
         try (ScriptedMachine machine = new ScriptedMachine(8 << 20, 1))

@@ -65,6 +65,7 @@ class EarlyWritesTest
     }
 
     @Test
+    @org.junit.jupiter.api.Tag("long")
     void shouldUpgradeOneVersionAtATime()
     {
         final TypedTester<String, String, Fee> tester = TypedTester.of(Shop::new, 0);

@@ -4,6 +4,7 @@ import io.ukehi.table.BufferTable;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.ukehi.typed.Failures.assertFails;
@@ -88,6 +89,7 @@ class FillTest
     }
 
     @Test
+    @Tag("long")
     void shouldCountEachRowOnceWhileCommandsChangeTheSource()
     {
         final SplittableRandom random = new SplittableRandom(SEED);

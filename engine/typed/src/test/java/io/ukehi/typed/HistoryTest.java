@@ -126,6 +126,7 @@ class HistoryTest
 
     /** Users keep such files. If the stored one fails, this release of Ukehi would fail their tests too. */
     @Test
+    @Tag("long")
     void shouldUpgradeAfterAReplayAndStillReplayAStoredHistory()
     {
         final Path stored = Path.of("src/test/resources/upgrade.history");

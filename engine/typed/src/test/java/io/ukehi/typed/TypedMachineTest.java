@@ -23,6 +23,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -191,6 +192,7 @@ class TypedMachineTest
     }
 
     @Test
+    @Tag("long")
     void shouldRefuseAndKeepRunningWhenInputExceedsALimit()
     {
         final Note large = new Note("x".repeat(1_000_000));

@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import javax.security.auth.x500.X500Principal;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -91,6 +92,7 @@ class ForeignCertificatesTest
     }
 
     @Test
+    @Tag("long")
     void shouldTakeAKeyForRsaPss() throws GeneralSecurityException, IOException
     {
         final KeyPairGenerator generator = KeyPairGenerator.getInstance("RSASSA-PSS");

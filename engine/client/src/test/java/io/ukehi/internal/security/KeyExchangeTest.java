@@ -155,6 +155,7 @@ class KeyExchangeTest
         "CN=a                               | -1 | 99 | true  | has no role",
         "CN=a\\,OU=ukehi-member             | -1 | 99 | true  | has no role",
         "CN=local,OU=ukehi-admin            | -1 | 99 | true  | other than local"})
+    @Tag("long")
     void shouldGiveNoKeysAndSayWhyWhenACertificateIsUnfit(
         final String name, final int fromDay, final int toDay, final boolean isForClients, final String reason)
         throws Exception

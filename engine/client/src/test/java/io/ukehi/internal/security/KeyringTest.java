@@ -19,6 +19,7 @@ import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -96,6 +97,7 @@ class KeyringTest
     }
 
     @Test
+    @Tag("long")
     void shouldKeepAMemberAndOtherNamesWhenManyClientsUseItsCertificate() throws Exception
     {
         final Partner running = peer("host2");

@@ -252,6 +252,7 @@ class CorruptionPolicyTest
     /** Power goes at each operation of a recovery that truncates; the next one finds no more than it, and the doubt. */
     @ParameterizedTest
     @ValueSource(ints = {100, SegmentHeader.LENGTH + 500})
+    @Tag("long")
     void shouldForgetNothingWhenPowerGoesWhileItTruncates(final int damagedAt)
     {
         for (long operation = 0; true; operation++)

@@ -392,6 +392,7 @@ class LogCrashTest
 
     @ParameterizedTest
     @EnumSource(Story.class)
+    @Tag("long")
     void shouldKeepAllThatWasAppendedWhenTheProcessDiesAndNothingIsSynced(final Story story)
     {
         long operations = 0;
@@ -408,6 +409,7 @@ class LogCrashTest
     /** Without fsyncs a power cut may cost anything, but what comes back is either refused or true. */
     @ParameterizedTest
     @EnumSource(Story.class)
+    @Tag("long")
     void shouldNeverInventAnythingWhenPowerGoesAndNothingIsSynced(final Story story)
     {
         long operations = 0;

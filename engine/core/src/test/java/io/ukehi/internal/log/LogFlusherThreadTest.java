@@ -62,6 +62,7 @@ class LogFlusherThreadTest
 
     /** On a file system that fsyncs at once the flusher is at work all the time, in the very segment that grows. */
     @Test
+    @Tag("long")
     void shouldSealEveryFrameRightWhenTheFlusherIsNeverIdle() throws Exception
     {
         final Path memory = Path.of("/dev/shm");

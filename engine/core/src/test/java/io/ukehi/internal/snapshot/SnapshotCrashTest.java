@@ -7,6 +7,7 @@ import io.ukehi.log.StorageException;
 import io.ukehi.sim.SimDisk;
 import io.ukehi.sim.SimDiskFaults;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -69,6 +70,7 @@ class SnapshotCrashTest
     }
 
     @Test
+    @Tag("long")
     void shouldKeepWhatWasDurableWhenPowerGoesAtAnyOperation()
     {
         long operations = 0;

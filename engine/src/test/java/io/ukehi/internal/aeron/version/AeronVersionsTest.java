@@ -93,6 +93,7 @@ class AeronVersionsTest
     @ParameterizedTest
     @CsvSource({"1.51.0, 1.51.1, true", "1.52.2, 1.52.2, true", "1.50.4, 1.50.4, false", "1.53.0, 1.53.0, false",
         "1.5.1, 1.5.1, false", "1.51.0, 1.52.2, false"})
+    @Tag("long")
     void shouldTakeOnlyOneSupportedMinorVersion(final String client, final String driver, final boolean isTaken)
         throws IOException
     {

@@ -166,6 +166,7 @@ class LauncherTest
 
     /** After a checkout, sources are newer than a jar that holds the same: a build leaves it as it is. */
     @Test
+    @Tag("long")
     void shouldBuildOnceWhereSourcesHaveOtherTimesAlone() throws Exception
     {
         final Path builds = tree.resolve("builds");
@@ -230,6 +231,7 @@ class LauncherTest
         "UKEHI_JAVA_OPTS, -Xmx64m -cp OWN/* -Dother=1",
         "UKEHI_JAVA_OPTS, --class-path=OWN/a.jar:OWN/b.jar",
         "JDK_JAVA_OPTIONS, -classpath OWN/a.jar:OWN/b.jar"})
+    @Tag("long")
     void shouldAddTheUsersClassesAfterItsOwn(final String variable, final String value) throws Exception
     {
         final Path own = Files.createDirectory(tree.resolve("own"));

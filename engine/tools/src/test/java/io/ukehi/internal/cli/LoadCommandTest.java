@@ -172,6 +172,7 @@ class LoadCommandTest
     }
 
     @Test
+    @Tag("long")
     void shouldCountTheWaitOfReadsThatAMemberWouldRefuse()
     {
         start(EchoStateMachine.CLUSTER_ID, 1, () -> new EchoStateMachine(false));
@@ -237,6 +238,7 @@ class LoadCommandTest
     }
 
     @Test
+    @Tag("long")
     void shouldNotFillTheStore()
     {
         start(1, () -> new KvStateMachine(100_000));

@@ -194,6 +194,7 @@ class HttpProblemsTest
     }
 
     @Test
+    @Tag("long")
     void shouldLeaveTheProgramsOwnExceptionsAndFaultsToSpring()
     {
         run(member(1), shop ->

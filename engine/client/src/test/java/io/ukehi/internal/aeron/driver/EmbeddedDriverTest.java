@@ -28,6 +28,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -125,6 +126,7 @@ class EmbeddedDriverTest
     }
 
     @Test
+    @Tag("long")
     void shouldGoOnWhenMoreStreamsEndAtOnceThanAeronsQueuesHold()
     {
         context.nanoClock(() -> nowNs).counterValuesBufferLength(2 << 20).publicationLingerTimeoutNs(0);

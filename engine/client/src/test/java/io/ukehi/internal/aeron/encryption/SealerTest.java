@@ -180,6 +180,7 @@ class SealerTest
     /** A client has no buffers for answers, so it sends those one by one. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("long")
     void shouldSendAllInOrderAndRepeatNoCounterWhenTheSocketIsFull(final boolean isAnswer) throws IOException
     {
         final Random random = new Random(2);
@@ -364,6 +365,7 @@ class SealerTest
     @ValueSource(strings = {
         "control-mode=manual", "control=127.0.0.1:1|control-mode=dynamic", "control=127.0.0.1:1|control-mode=response",
         "endpoint=127.0.0.1:1|control=127.0.0.1:2"})
+    @Tag("long")
     void shouldRefuseChannelsThatBypassTheEndpoints(final String parameters)
     {
         final UdpChannel channel = UdpChannel.parse("aeron:udp?" + parameters);

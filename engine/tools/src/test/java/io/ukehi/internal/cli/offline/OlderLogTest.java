@@ -109,6 +109,7 @@ class OlderLogTest
 
     @ParameterizedTest
     @ValueSource(strings = {"v1", "v2", "v1-then-v2"})
+    @Tag("long")
     void shouldFindDamageWhereverASegmentBeforeTheLastWasTruncated(final String name)
     {
         final SimDisk disk = OlderFixtures.disk(name);
