@@ -62,6 +62,9 @@ final class CheckedStore extends WrappedMachine implements Services
         }
     }
 
+    /** Members send their capacities. The default depends on the JVM's heap, and a seed's trace must not. */
+    private static final long CAPACITY = 1L << 30;
+
     private final World world;
     private final ExpandableArrayBuffer command = new ExpandableArrayBuffer();
     private final Answer answer = new Answer();
@@ -72,7 +75,7 @@ final class CheckedStore extends WrappedMachine implements Services
 
     CheckedStore(final World world)
     {
-        super(new KvStateMachine());
+        super(new KvStateMachine(CAPACITY));
         this.world = world;
     }
 
