@@ -97,6 +97,12 @@ public final class SteppedClient
         }
 
         @Override
+        public void abort(final Throwable cause)
+        {
+            throw new UnsupportedOperationException("a simulated client has no media driver");
+        }
+
+        @Override
         public boolean isOwnThread()
         {
             return true;

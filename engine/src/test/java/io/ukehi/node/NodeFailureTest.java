@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.ukehi.Await;
+import io.ukehi.internal.os.FreePorts;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.raft.MemberState;
 import io.ukehi.statemachine.CommandHeader;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -85,6 +87,33 @@ class NodeFailureTest
         node.close();
         assertTrue(System.nanoTime() - beganNs < 5 * SECOND_NS, "closing does not hang");
         assertEquals(MemberState.STOPPED, node.state());
+    }
+
+    /** At first the client is connected. At the second start the node fails before the client has connected. */
+    @Test
+    void shouldEndTheCallsOfItsOwnClientWithItsFailure() throws Exception
+    {
+        final int[] ports = FreePorts.pick(2);
+        for (int start = 1; start <= 2; start++)
+        {
+            final CountDownLatch isAsked = new CountDownLatch(1);
+            final StateMachine machine = (header, buffer, offset, length, reply) ->
+            {
+                Await.await(() -> 0 == isAsked.getCount());
+                throw new IllegalStateException("poison");
+            };
+            try (UkehiNode node = UkehiNode.launch(new NodeContext().memberId(1)
+                .members("1=localhost:" + ports[0] + ":" + ports[1]).dataDirectoryName(directory.toString())
+                .errorHandler(error -> {}).stateMachine(machine)))
+            {
+                final CompletableFuture<?> call = node.client().submit(new byte[1]);
+                isAsked.countDown();
+
+                final Throwable ended = assertThrows(ExecutionException.class, () -> call.get(60, TimeUnit.SECONDS));
+                assertInstanceOf(StateMachineException.class, ended.getCause().getCause(), "start " + start);
+                assertEquals(node.failure(), ended.getCause().getCause());
+            }
+        }
     }
 
     @Tag("long")

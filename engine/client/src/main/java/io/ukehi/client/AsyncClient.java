@@ -67,6 +67,9 @@ public final class AsyncClient implements AutoCloseable
         /** There is a new call, or the client is closed. */
         void wake();
 
+        /** Closes the client, whose media driver has stopped. Its calls end at once, with this cause. */
+        void abort(Throwable cause);
+
         /** Whether the caller runs the client or its callbacks. */
         boolean isOwnThread();
 
@@ -346,6 +349,12 @@ public final class AsyncClient implements AutoCloseable
     public boolean isClosed()
     {
         return admission.isClosed();
+    }
+
+    /** Closes the client without waiting for its calls in flight, or for its end. */
+    void abort(final Throwable cause)
+    {
+        runner.abort(cause);
     }
 
     /** Returns what tells whether the client has ended. */

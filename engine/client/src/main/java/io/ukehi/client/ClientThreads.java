@@ -29,6 +29,8 @@ final class ClientThreads implements AsyncClient.Runner
     private final Queue<Thread> listenerThreads = new ConcurrentLinkedQueue<>();
     /** Null until the client's thread has opened it. */
     private volatile ClientCore core;
+    /** Why the client was aborted; null if it was not. */
+    private volatile Throwable abortCause;
     private ProcessHold hold = ProcessHold.NONE;
 
     /** @param core null if the client's thread shall open it. */
@@ -92,7 +94,7 @@ final class ClientThreads implements AsyncClient.Runner
                 callbacks.watch(System.nanoTime());
             }
             final long deadlineNs = System.nanoTime() + CLOSE_TIMEOUT_NS;
-            while (!calls.isEmpty() && System.nanoTime() - deadlineNs < 0 && cycle())
+            while (null == abortCause && !calls.isEmpty() && System.nanoTime() - deadlineNs < 0 && cycle())
             {
                 callbacks.watch(System.nanoTime());
             }
@@ -114,7 +116,13 @@ final class ClientThreads implements AsyncClient.Runner
     private void finish(final Throwable failure)
     {
         admission.close();
-        calls.abandon(failure);
+        final Throwable cause = abortCause;
+        if (null != cause)
+        {
+            // The interrupt was meant for the wait for the media driver.
+            Thread.interrupted();
+        }
+        calls.abandon(null == cause ? failure : cause);
         try
         {
             if (null != core)
@@ -127,7 +135,7 @@ final class ClientThreads implements AsyncClient.Runner
             callbacks.finish();
             awaitListeners();
         }
-        if (null != failure)
+        if (null != failure && null == cause)
         {
             errors.onError(failure);
         }
@@ -152,6 +160,19 @@ final class ClientThreads implements AsyncClient.Runner
         }
         // With the media driver of another process, the idle strategy parks the thread.
         LockSupport.unpark(thread);
+    }
+
+    @Override
+    public void abort(final Throwable cause)
+    {
+        abortCause = cause;
+        admission.close();
+        if (null == core)
+        {
+            // Aeron would wait 10 s for the driver's answer.
+            thread.interrupt();
+        }
+        wake();
     }
 
     @Override

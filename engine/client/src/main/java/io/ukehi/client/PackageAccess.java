@@ -44,6 +44,12 @@ final class PackageAccess extends ClientAccess<ClientContext, AsyncClient>
     }
 
     @Override
+    public void abort(final AsyncClient client, final Throwable cause)
+    {
+        client.abort(cause);
+    }
+
+    @Override
     public BooleanSupplier beginClose(final AsyncClient client)
     {
         return client.beginClose();

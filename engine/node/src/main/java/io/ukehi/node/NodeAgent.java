@@ -67,6 +67,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
     private final ReplicaEvents events;
     private final NodeEvents nodeEvents;
     private final KeepAlive keepAlive;
+    private final NodeClients ownClients;
     private final EmbeddedCommands.Proposer commandProposer = this::proposeCommand;
     private final CycleTimes times = new CycleTimes();
     /** Short tasks of other threads. */
@@ -114,6 +115,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         events = member.events;
         nodeEvents = parts.events;
         keepAlive = parts.keepAlive;
+        ownClients = parts.clients;
         replica = member.replica;
         admin = member.admin;
         driver = parts.driver;
@@ -529,6 +531,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         nodeEvents.onStopped(counters.get(NodeCounters.Kind.TERM), failure);
         if (null != failure)
         {
+            ownClients.onFailed(failure);
             keepAlive.release();
         }
     }

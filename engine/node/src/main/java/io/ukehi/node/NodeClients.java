@@ -34,6 +34,7 @@ final class NodeClients implements AutoCloseable
     private final List<AsyncClient> clients = new ArrayList<>();
     private AsyncClient shared;
     private boolean isClosed;
+    private Throwable failure;
 
     /**
      * @param members where clients reach the members that the node knows.
@@ -72,6 +73,10 @@ final class NodeClients implements AutoCloseable
             {
                 throw new IllegalStateException("the node is closed");
             }
+            if (null != failure)
+            {
+                throw new IllegalStateException("the node has stopped", failure);
+            }
             if (!Thread.currentThread().isDaemon())
             {
                 keepAlive.hold();
@@ -105,6 +110,28 @@ final class NodeClients implements AutoCloseable
             .embeddedDriver(false)
             .useDriverInvoker(false)
             .securityDirectoryName("");
+    }
+
+    /**
+     * The duty cycle has failed. If it ran the media driver, the clients can reach nobody, and would only time out and
+     * blame the driver. With another driver they go on with the other members.
+     */
+    void onFailed(final Throwable cause)
+    {
+        if (DriverMode.INVOKER != context.driverMode() || context.groups() > 1)
+        {
+            return;
+        }
+        lock.lock();
+        try
+        {
+            failure = cause;
+            clients.forEach(client -> ACCESS.abort(client, cause));
+        }
+        finally
+        {
+            lock.unlock();
+        }
     }
 
     /** Each client waits some seconds for its calls in flight, so all are closed at the same time. */

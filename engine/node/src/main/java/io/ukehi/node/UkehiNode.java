@@ -115,7 +115,8 @@ public final class UkehiNode implements AutoCloseable
      * The node's own client, which sends commands and queries to the leader from any member. It returns at once, also
      * if there is no leader: calls wait for one until their deadlines. The client uses this node's media driver,
      * members and certificate, and takes a place among the clients of each member. All threads share it, and it is
-     * closed with the node.
+     * closed with the node. If a node fails that runs its own media driver in its duty cycle, as it does by default,
+     * the client closes too, and its calls end with the node's {@link #failure()} as their cause.
      *
      * @throws IllegalStateException if the node has stopped.
      */

@@ -61,6 +61,9 @@ public abstract class ClientAccess<C, A>
     /** Makes a context that of a member's own client, with the endpoints of {@link ClientEndpoint#ownFirst}. */
     public abstract void joinMember(C context, String endpoints);
 
+    /** Closes a client whose media driver has stopped. Its calls end with the cause. Does not wait. */
+    public abstract void abort(A client, Throwable cause);
+
     /** Begins to close a client, and returns what tells whether it has ended. */
     public abstract BooleanSupplier beginClose(A client);
 }
