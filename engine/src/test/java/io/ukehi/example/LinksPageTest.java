@@ -93,7 +93,7 @@ class LinksPageTest
             final Matcher test = TEST.matcher(text);
             while (test.find())
             {
-                if (!found.contains(test.group(1) + ".java"))
+                if (!found.contains(test.group(1) + ".java") && !text.contains("public class " + test.group(1) + "\n"))
                 {
                     missing.add(page.getFileName() + ": " + test.group(1));
                 }

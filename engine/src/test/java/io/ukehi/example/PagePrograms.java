@@ -2,6 +2,7 @@ package io.ukehi.example;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.File;
 import java.io.StringWriter;
 import java.net.URI;
 import java.nio.file.Path;
@@ -41,8 +42,9 @@ public final class PagePrograms
                 continue;
             }
             final StringWriter messages = new StringWriter();
-            final List<String> options = List.of(
-                "-proc:none", "-d", directory.toString(), "-classpath", System.getProperty("java.class.path"));
+            // A program may use those that the page has shown before it.
+            final String classes = directory + File.pathSeparator + System.getProperty("java.class.path");
+            final List<String> options = List.of("-proc:none", "-d", directory.toString(), "-classpath", classes);
             final JavaFileObject file = file(name.group(1), program.group(1));
             assertTrue(
                 compiler.getTask(messages, null, null, options, null, List.of(file)).call(), messages::toString);

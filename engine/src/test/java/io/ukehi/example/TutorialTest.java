@@ -45,6 +45,6 @@ class TutorialTest
     void shouldShowTypedProgramsThatCompile(@TempDir final Path directory)
     {
         assertEquals(4, PagePrograms.compile(Manual.page("typed.md"), directory));
-        assertEquals(1, PagePrograms.compile(Manual.page("changing.md"), directory));
+        assertEquals(2, PagePrograms.compile(Manual.page("changing.md"), directory));
     }
 }
