@@ -74,6 +74,8 @@ public final class SessionGate
     private boolean isKeepAliveDueKnown;
     /** The end of the log when the last round of keep-alives began. */
     private long roundIndex;
+    /** Rounds in a row in which the log of the round before was not applied yet. */
+    private long roundsBehind;
     /** Sessions that were requested in this term, and whose entries are not applied yet. */
     private int opensInFlight;
     private long opensTerm;
@@ -512,9 +514,7 @@ public final class SessionGate
         isKeepAliveDueKnown = true;
         keepAliveDueNs = nowNs + KEEP_ALIVE_INTERVAL_NS;
         shortageRounds = Math.max(0, shortageRounds - 1);
-        // While committing or applying waits, the log is ahead of the silence that is known here.
-        final boolean isBehind =
-            applier.isWaitingForReader() || null != applier.undecidedFailure() || applier.appliedIndex() < roundIndex;
+        roundsBehind = applier.appliedIndex() < roundIndex ? roundsBehind + 1 : 0;
         roundIndex = log.lastIndex();
         int proposed = 0;
         int count = 0;
@@ -543,7 +543,7 @@ public final class SessionGate
             final boolean isPresent = clients.isPresent(session.clientId()) &&
                 (!isHoarding(session) || clients.isWaitingForOthers(session.clientId()));
             isAnyAway |= !isPresent;
-            if (isPresent && (isBehind || sessions.silenceNs(session) > session.timeoutNs() / KEEP_ALIVES_IN_TIMEOUT))
+            if (isPresent && needsKeepAlive(session))
             {
                 entry.putLong(count++ * SessionKeepAliveEntryEncoder.BLOCK_LENGTH, session.id(), LITTLE_ENDIAN);
                 if (KEEP_ALIVES_IN_ENTRY == count)
@@ -558,6 +558,18 @@ public final class SessionGate
             proposed += proposeKeepAlive(count);
         }
         return proposed;
+    }
+
+    /** While committing or applying waits, the log is ahead of the silence that is known here. */
+    private boolean needsKeepAlive(final SessionState session)
+    {
+        if (applier.isWaitingForReader() || null != applier.undecidedFailure())
+        {
+            return true;
+        }
+        final long intervalNs = session.timeoutNs() / KEEP_ALIVES_IN_TIMEOUT;
+        return 0 == roundsBehind ? sessions.silenceNs(session) > intervalNs :
+            0 == (roundsBehind - 1) % Math.max(1, intervalNs / KEEP_ALIVE_INTERVAL_NS);
     }
 
     /** If there is no room for this entry, the next one is due long before a session expires. */

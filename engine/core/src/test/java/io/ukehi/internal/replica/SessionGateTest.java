@@ -477,4 +477,16 @@ class SessionGateTest
         assertEquals(List.of("machine: closed", "expired 1002"), told);
         assertNotNull(replica.sessions().get(session));
     }
+
+    @Test
+    void shouldWriteNoMoreKeepAlivesWhileTheLeaderCannotCommit()
+    {
+        open(ALICE);
+        log.holdFlushes(true);
+        replica.gate().open(BOB, new ClientIdentity("shop", ClientIdentity.Role.WRITE));
+        final long before = log.lastIndex();
+        pass(5_000);
+
+        assertEquals(10, log.lastIndex() - before, 1, "a quarter of the timeout apart");
+    }
 }
