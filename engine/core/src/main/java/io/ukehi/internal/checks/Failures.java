@@ -46,6 +46,7 @@ final class Failures
     private long waitingIndex;
     private long waitingSinceNs;
     private long toldIndex;
+    private long toldRecordIndex;
 
     Failures(
         final int memberId,
@@ -159,13 +160,13 @@ final class Failures
 
     private void noteWait(final Failure own, final long nowNs)
     {
-        final boolean isBeforeRecord = null == own && isWaiting() && nextIndex() > applier.appliedIndex();
-        final long index = null != own ? own.index() : isBeforeRecord ? nextIndex() : 0;
+        final boolean awaitsRecord = null == own && isWaiting() && nextIndex() > loadedIndex;
+        final long index = null != own ? own.index() : awaitsRecord ? nextIndex() : 0;
         waitingSinceNs = index == waitingIndex ? waitingSinceNs : nowNs;
         waitingIndex = index;
-        if (isBeforeRecord && toldIndex != index && overdueIndex(nowNs) == index)
+        if (awaitsRecord && toldRecordIndex != index && overdueIndex(nowNs) == index)
         {
-            toldIndex = index;
+            toldRecordIndex = index;
             listener.onUndecided("member " + memberId + " applies nothing until a majority has stored the failure of " +
                 "entry " + index + ". Start the absent members, and give full disks room");
         }
