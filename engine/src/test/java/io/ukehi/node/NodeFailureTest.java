@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.ukehi.Await;
+import io.ukehi.client.AsyncClient;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.raft.MemberState;
@@ -22,6 +23,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -96,6 +98,7 @@ class NodeFailureTest
         final int[] ports = FreePorts.pick(2);
         for (int start = 1; start <= 2; start++)
         {
+            final List<Throwable> errors = new CopyOnWriteArrayList<>();
             final CountDownLatch isAsked = new CountDownLatch(1);
             final StateMachine machine = (header, buffer, offset, length, reply) ->
             {
@@ -104,15 +107,19 @@ class NodeFailureTest
             };
             try (UkehiNode node = UkehiNode.launch(new NodeContext().memberId(1)
                 .members("1=localhost:" + ports[0] + ":" + ports[1]).dataDirectoryName(directory.toString())
-                .errorHandler(error -> {}).stateMachine(machine)))
+                .errorHandler(errors::add).stateMachine(machine)))
             {
-                final CompletableFuture<?> call = node.client().submit(new byte[1]);
+                final AsyncClient client = node.client();
+                final CompletableFuture<?> call = client.submit(new byte[1]);
                 isAsked.countDown();
 
                 final Throwable ended = assertThrows(ExecutionException.class, () -> call.get(60, TimeUnit.SECONDS));
                 assertInstanceOf(StateMachineException.class, ended.getCause().getCause(), "start " + start);
                 assertEquals(node.failure(), ended.getCause().getCause());
+                final CompletableFuture<?> later = client.submit(new byte[1]);
+                assertEquals(node.failure(), assertThrows(ExecutionException.class, later::get).getCause().getCause());
             }
+            assertEquals(1, errors.size(), errors::toString);
         }
     }
 

@@ -23,6 +23,7 @@ final class Admission
     private int count;
     private long bytes;
     private volatile boolean isClosed;
+    private volatile Throwable abortCause;
 
     Admission(final int maxCount)
     {
@@ -81,7 +82,7 @@ final class Admission
                 return new UkehiClientException("interrupted while waiting for room; nothing was applied", ex);
             }
         }
-        return isClosed ? Explanations.closed() : null;
+        return isClosed ? closed() : null;
     }
 
     /** Takes a subscription. Returns false if the client is closed. */
@@ -114,6 +115,26 @@ final class Admission
         isClosed = true;
         hasRoom.signalAll();
         lock.unlock();
+    }
+
+    /** Closes, and gives all later refusals a cause. */
+    void abort(final Throwable cause)
+    {
+        abortCause = cause;
+        close();
+    }
+
+    /** Null unless the client was aborted. */
+    Throwable abortCause()
+    {
+        return abortCause;
+    }
+
+    /** The refusal of a closed client. */
+    UkehiClientException closed()
+    {
+        final UkehiClientException closed = Explanations.closed();
+        return null == abortCause ? closed : new UkehiClientException(closed.getMessage(), abortCause);
     }
 
     boolean isClosed()

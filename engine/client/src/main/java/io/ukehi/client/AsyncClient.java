@@ -284,7 +284,7 @@ public final class AsyncClient implements AutoCloseable
         if (!admission.admit(new MessageFeed(subscription, from, listener, opener)))
         {
             subscription.close();
-            throw Explanations.closed();
+            throw admission.closed();
         }
         runner.wake();
         return subscription;

@@ -29,8 +29,6 @@ final class ClientThreads implements AsyncClient.Runner
     private final Queue<Thread> listenerThreads = new ConcurrentLinkedQueue<>();
     /** Null until the client's thread has opened it. */
     private volatile ClientCore core;
-    /** Why the client was aborted; null if it was not. */
-    private volatile Throwable abortCause;
     private ProcessHold hold = ProcessHold.NONE;
 
     /** @param core null if the client's thread shall open it. */
@@ -94,7 +92,7 @@ final class ClientThreads implements AsyncClient.Runner
                 callbacks.watch(System.nanoTime());
             }
             final long deadlineNs = System.nanoTime() + CLOSE_TIMEOUT_NS;
-            while (null == abortCause && !calls.isEmpty() && System.nanoTime() - deadlineNs < 0 && cycle())
+            while (!calls.isEmpty() && System.nanoTime() - deadlineNs < 0 && cycle() && null == admission.abortCause())
             {
                 callbacks.watch(System.nanoTime());
             }
@@ -116,7 +114,7 @@ final class ClientThreads implements AsyncClient.Runner
     private void finish(final Throwable failure)
     {
         admission.close();
-        final Throwable cause = abortCause;
+        final Throwable cause = admission.abortCause();
         if (null != cause)
         {
             // The interrupt was meant for the wait for the media driver.
@@ -165,8 +163,7 @@ final class ClientThreads implements AsyncClient.Runner
     @Override
     public void abort(final Throwable cause)
     {
-        abortCause = cause;
-        admission.close();
+        admission.abort(cause);
         if (null == core)
         {
             // Aeron would wait 10 s for the driver's answer.

@@ -4,6 +4,7 @@ import io.ukehi.client.AsyncClient;
 import io.ukehi.client.ClientContext;
 import io.ukehi.internal.client.ClientAccess;
 import io.ukehi.internal.client.ClientEndpoint;
+import io.ukehi.internal.client.ClientErrors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -34,7 +35,7 @@ final class NodeClients implements AutoCloseable
     private final List<AsyncClient> clients = new ArrayList<>();
     private AsyncClient shared;
     private boolean isClosed;
-    private Throwable failure;
+    private volatile Throwable failure;
 
     /**
      * @param members where clients reach the members that the node knows.
@@ -69,13 +70,13 @@ final class NodeClients implements AutoCloseable
         lock.lock();
         try
         {
-            if (isClosed)
-            {
-                throw new IllegalStateException("the node is closed");
-            }
             if (null != failure)
             {
                 throw new IllegalStateException("the node has stopped", failure);
+            }
+            if (isClosed)
+            {
+                throw new IllegalStateException("the node is closed");
             }
             if (!Thread.currentThread().isDaemon())
             {
@@ -101,7 +102,7 @@ final class NodeClients implements AutoCloseable
             settings.idleStrategy(new IdleByAge());
         }
         return settings
-            .errorHandler(Objects.requireNonNullElse(settings.errorHandler(), errors))
+            .errorHandler(Objects.requireNonNullElse(settings.errorHandler(), ClientErrors.withoutEndOfDriver(errors)))
             .clusterId(context.clusterId())
             .groups(context.groups())
             .groupId(context.groupId())
@@ -131,6 +132,15 @@ final class NodeClients implements AutoCloseable
         finally
         {
             lock.unlock();
+        }
+    }
+
+    /** After {@link #onFailed}, so that the program hears of its calls before the process ends. */
+    void awaitAborted()
+    {
+        if (null != failure)
+        {
+            close();
         }
     }
 

@@ -127,11 +127,17 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
             ThreadLocalRandom.current().nextLong() | Long.MIN_VALUE, context.commandQueueLength(),
             context.maxCommandLength(), context.commandListener(), errors);
         this.requests = new EmbeddedRequests(commands.sessionId());
-        this.keepAlive = new KeepAlive(context.threadName() + "-alive", () -> events.awaitAll(CALLBACK_TIMEOUT_NS));
+        this.keepAlive = new KeepAlive(context.threadName() + "-alive", this::awaitCallbacks);
         this.isHolding = !Thread.currentThread().isDaemon() && DriverMode.EXTERNAL != context.driverMode();
         this.clients = new NodeClients(context, () -> agent.member.links.clientEndpoints, keepAlive, errors);
         this.shutdown = new Shutdown("member " + context.memberId(), this, clock, CALLBACK_TIMEOUT_NS);
         events.start();
+    }
+
+    private void awaitCallbacks()
+    {
+        clients.awaitAborted();
+        events.awaitAll(CALLBACK_TIMEOUT_NS);
     }
 
     /** The media driver may have got another directory than that in the settings. */

@@ -247,7 +247,13 @@ public final class AeronLink implements AutoCloseable
     {
         if (isOwn)
         {
+            // An interrupted thread could not wait for Aeron's threads to end, and Agrona would print that.
+            final boolean isInterrupted = Thread.interrupted();
             CloseHelper.quietCloseAll(ringer, files, aeron, null == driver ? null : driver::stop);
+            if (isInterrupted)
+            {
+                Thread.currentThread().interrupt();
+            }
             ringer = null;
             files = null;
             hasLookedForBell = false;

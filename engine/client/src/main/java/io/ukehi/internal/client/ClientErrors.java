@@ -29,6 +29,10 @@ public final class ClientErrors
         {
             // The JDK's logging drops its handlers in a shutdown hook, and programs close their clients in another.
             System.err.println(EventLine.of(Level.ERROR == level ? EventLine.Level.ERROR : EventLine.Level.WARN, text));
+            if (null != error)
+            {
+                error.printStackTrace();
+            }
         }
         else
         {
