@@ -49,8 +49,6 @@ import org.agrona.concurrent.SystemNanoClock;
  */
 public final class ClientContext
 {
-    /** The length of Aeron's longest message, less room for the headers before the command. */
-    private static final int MAX_COMMAND_LENGTH_LIMIT = 16 * 1024 * 1024 - 1024;
     private static final int MESSAGES_PER_TERM = 8;
 
     static
@@ -398,7 +396,7 @@ public final class ClientContext
     public static final String MAX_COMMAND_LENGTH_PROP_NAME = "ukehi.client.max.command.length";
     public static final int MAX_COMMAND_LENGTH_DEFAULT = CommandLength.DEFAULT;
     static final Setting<Long> MAX_COMMAND_LENGTH = ALL.size(
-        MAX_COMMAND_LENGTH_PROP_NAME, MAX_COMMAND_LENGTH_DEFAULT, 1, MAX_COMMAND_LENGTH_LIMIT);
+        MAX_COMMAND_LENGTH_PROP_NAME, MAX_COMMAND_LENGTH_DEFAULT, 1, CommandLength.MAX);
 
     /**
      * Sets the length of the longest command that the client prepares for. The leader decides which length it accepts.
@@ -577,7 +575,7 @@ public final class ClientContext
     {
         if (0 == termLength())
         {
-            final int longest = Math.clamp(maxCommandLength(), 1, MAX_COMMAND_LENGTH_LIMIT);
+            final int longest = Math.clamp(maxCommandLength(), 1, CommandLength.MAX);
             termLength(Math.max(64 * 1024, BitUtil.findNextPositivePowerOfTwo(
                 MESSAGES_PER_TERM * (longest + RequestPublisher.COMMAND_OVERHEAD))));
         }

@@ -22,7 +22,6 @@ import io.ukehi.internal.settings.SettingsFile;
 import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.internal.storage.Storage;
 import io.ukehi.internal.storage.StorageAccess;
-import io.ukehi.internal.transport.AeronPeersContext;
 import io.ukehi.log.CorruptionPolicy;
 import io.ukehi.log.Durability;
 import io.ukehi.log.WriteMode;
@@ -306,7 +305,7 @@ public final class NodeContext
 
     /** Longest header of a message with a command, a reply or entries. */
     static final int MESSAGE_OVERHEAD = 1024;
-    static final int MAX_LENGTH = AeronPeersContext.MAX_MESSAGE_LENGTH - MESSAGE_OVERHEAD;
+    static final int MAX_LENGTH = CommandLength.MAX_MESSAGE - MESSAGE_OVERHEAD;
 
     public static final String ELECTION_TIMEOUT_MIN_PROP_NAME = "ukehi.election.timeout.min";
     static final Setting<Long> ELECTION_TIMEOUT_MIN = ALL.time(ELECTION_TIMEOUT_MIN_PROP_NAME, 150 * MS, 1, HOUR);

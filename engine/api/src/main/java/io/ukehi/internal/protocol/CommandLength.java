@@ -9,6 +9,12 @@ public final class CommandLength
      */
     public static final int DEFAULT = 1024 * 1024 - 1024;
 
+    /** Aeron's longest message, for any length of a term buffer. */
+    public static final int MAX_MESSAGE = 16 * 1024 * 1024;
+
+    /** The highest limit that can be set: the longest message, less room for the headers. */
+    public static final int MAX = MAX_MESSAGE - 1024;
+
     private CommandLength()
     {
     }

@@ -2,6 +2,7 @@ package io.ukehi.internal.client;
 
 import io.ukehi.internal.bounded.BufferPool;
 import io.ukehi.internal.connection.MessageAssembler;
+import io.ukehi.internal.protocol.CommandLength;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -14,9 +15,6 @@ public final class ClientTransport implements AutoCloseable
 {
     /** Interval between checks of this machine's address while no member is heard. */
     private static final long ADDRESS_CHECK_NS = TimeUnit.SECONDS.toNanos(1);
-
-    /** Aeron's longest message, in which every reply fits. */
-    private static final int MAX_MESSAGE_LENGTH = 16 * 1024 * 1024;
 
     public final ClientPort port;
     public final Members members;
@@ -47,7 +45,7 @@ public final class ClientTransport implements AutoCloseable
         final PortEvents events = new PortEvents();
         // A client trusts its members, and the longest message bounds what it needs for each of them.
         final BufferPool pool = new BufferPool(Long.MAX_VALUE);
-        assembler = new MessageAssembler(events, events::hasImage, pool, MAX_MESSAGE_LENGTH, Long.MAX_VALUE);
+        assembler = new MessageAssembler(events, events::hasImage, pool, CommandLength.MAX_MESSAGE, Long.MAX_VALUE);
         port = ctx.ports().open(ctx, assembler, events);
         streams = new Member.Streams(port, pool, ctx.termLength());
         firstMember = members.all()[(int)(port.randomId() % members.count())];

@@ -4,6 +4,7 @@ import io.aeron.ChannelUri;
 import io.aeron.ChannelUriStringBuilder;
 import io.aeron.CommonContext;
 import io.ukehi.internal.aeron.stream.GroupStreams;
+import io.ukehi.internal.protocol.CommandLength;
 import java.util.Locale;
 import org.agrona.BitUtil;
 
@@ -31,9 +32,6 @@ public record AeronPeersContext(PeerEndpoint endpoint, int streamGroup, int bulk
     /** Control messages have about a hundred bytes, so this holds more than 2,000 of them. */
     public static final int CONTROL_TERM_LENGTH = 256 * 1024;
 
-    /** Aeron's longest message in bytes, for any length of a term buffer. */
-    public static final int MAX_MESSAGE_LENGTH = 16 * 1024 * 1024;
-
     /** The length of a term buffer on the snapshot stream of older versions. */
     private static final int SNAPSHOT_TERM_LENGTH = 1024 * 1024;
 
@@ -46,7 +44,7 @@ public record AeronPeersContext(PeerEndpoint endpoint, int streamGroup, int bulk
 
     private static final int CONTROL_ASSEMBLY_LENGTH = 4 * 1024;
 
-    /** The length of a term buffer that a message of at most {@link #MAX_MESSAGE_LENGTH} needs. */
+    /** The length of a term buffer that a message of at most {@link CommandLength#MAX_MESSAGE} needs. */
     public static int termLengthFor(final int messageLength)
     {
         return BitUtil.findNextPositivePowerOfTwo(Math.multiplyExact(MESSAGES_PER_TERM, messageLength));

@@ -5,6 +5,7 @@ import io.aeron.exceptions.AeronException;
 import io.ukehi.internal.aeron.stream.AsyncPublication;
 import io.ukehi.internal.connection.Outlet;
 import io.ukehi.internal.connection.TermLengths;
+import io.ukehi.internal.protocol.CommandLength;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
@@ -90,7 +91,7 @@ final class OutboundStream implements AutoCloseable
 
     private void onTooLong(final int length)
     {
-        if (length <= AeronPeersContext.MAX_MESSAGE_LENGTH)
+        if (length <= CommandLength.MAX_MESSAGE)
         {
             channel = AeronPeersContext.withTermsFor(channel, length);
             close();

@@ -17,7 +17,7 @@ public interface PeerLinkListener
     void onChannelError(int memberId, int streamId, Exception error);
 
     /**
-     * A message was refused because it is too long for Aeron ({@link AeronPeersContext#MAX_MESSAGE_LENGTH}). Called at
+     * A message was refused because it is too long for Aeron ({@code CommandLength.MAX_MESSAGE}). Called at
      * most once a second for each peer and stream.
      *
      * @param memberId  of the peer.

@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.ExclusivePublication;
 import io.ukehi.internal.aeron.stream.DropReason;
+import io.ukehi.internal.protocol.CommandLength;
 import io.ukehi.internal.raft.Message;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -164,7 +165,7 @@ class AeronPeersTest extends PeerLinkTest
         awaitConnected(one, two);
 
         final int termMaxLength = PeerNode.TERM_LENGTH / 8;
-        final int maxLength = AeronPeersContext.MAX_MESSAGE_LENGTH;
+        final int maxLength = CommandLength.MAX_MESSAGE;
         final int maxFrames = maxLength - PeerMessageSamples.APPEND_COVERED;
         final UnsafeBuffer log = new UnsafeBuffer(new byte[maxLength]);
         for (int i = 0; i < 3; i++)
