@@ -245,9 +245,11 @@ public final class Member implements AutoCloseable
         return workCount + sender.flush() + (takesParts && growing == publication ? growing.doWork(nowNs) : 0);
     }
 
+    /** A stream that has taken over from another was connected then, even if the client has not been polled since. */
     private boolean hasGone()
     {
-        wasConnected |= publication.isConnected();
+        wasConnected |= publication.isConnected() ||
+            publication instanceof final GrowingOutlet growing && growing.hasHandedOver();
         return wasConnected && !publication.isConnected();
     }
 
@@ -279,6 +281,7 @@ public final class Member implements AutoCloseable
             successor = null;
             close();
             use(next, streams);
+            wasConnected = true;
             return 1;
         }
         return 0;

@@ -92,6 +92,12 @@ public final class GrowingOutlet implements Outlet
         return changeStream();
     }
 
+    /** Whether a later stream has replaced the first one. */
+    public boolean hasHandedOver()
+    {
+        return first != current;
+    }
+
     private int changeStream()
     {
         if (null != previous && previous.isDrained())

@@ -13,8 +13,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The streams that a client opens to a member of a released version, which takes no messages in parts. */
+/** The streams that a client opens to a member, also to one of a released version that takes no messages in parts. */
 class MemberTest
 {
     private static final int LONG = 8 * 1024 * 1024;
@@ -59,6 +61,30 @@ class MemberTest
         final UnsafeBuffer message = new UnsafeBuffer(new byte[100_000]);
         assertEquals(Publication.BACK_PRESSURED, member.offer(message, message.capacity(), message, 0, 0));
         assertFalse(member.isOpen, "the client must ask again which version answers");
+    }
+
+    /** The member may be back without room for a long stream, and would then never connect to it. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldBeginWithShortTermsWhenTheMemberHasGoneRightAfterAChangeOfStreams(final boolean takesParts)
+    {
+        final Member member = new Member(0, new ClientEndpoint(1, "aeron:ipc", 100), 0);
+        work(member);
+        member.onTakesParts(takesParts);
+        final UnsafeBuffer message = new UnsafeBuffer(new byte[takesParts ? 300_000 : 1]);
+        long nowNs = 0;
+        while (outlets.size() < 2)
+        {
+            member.offer(message, message.capacity(), message, 0, 0);
+            member.doWork(streams, nowNs += TermLengths.DEFAULT.tickNs());
+        }
+        member.doWork(streams, nowNs += TermLengths.DEFAULT.tickNs());
+        outlets.forEach(outlet -> outlet.isConnected = false);
+
+        member.doWork(streams, nowNs);
+        member.doWork(streams, nowNs);
+        assertEquals(3, outlets.size());
+        assertEquals(TermLengths.SHORT, outlets.getLast().termLength());
     }
 
     @Test
