@@ -15,7 +15,8 @@ import java.util.concurrent.TimeUnit;
  *  have several identities                                          sends nothing, and keeps asking them
  *  most have another identity, and none has the old one             takes that cluster for a restored one
  * </pre>
- * Any other address may belong to another cluster by now, and is passed over. If the settings name the identity, the
+ * The first identity must come from an endpoint of the settings, or from most of the expected members. An address that
+ * is not expected may belong to another cluster by now, and is passed over. If the settings name the identity, the
  * client is bound to that for good, and passes over every member that has another one.
  * <p>
  * Otherwise a new client must not follow the first leader that answers, because the endpoints may lead to two clusters.
@@ -137,6 +138,11 @@ final class MemberClusters
         }
         if (0 == own && 0 != common)
         {
+            // A list from before the cluster had an identity may name an address that has changed hands since.
+            if (!members.isConfiguredIn(common) && !isOfMost(common))
+            {
+                return;
+            }
             own = common;
             for (final Member member : members.all())
             {

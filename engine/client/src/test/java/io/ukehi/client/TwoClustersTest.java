@@ -286,4 +286,23 @@ class TwoClustersTest
         assertTrue(message.contains("member 3: belongs to cluster ffff000000000002"), message);
         assertEquals(0, cluster.node(3).openCount);
     }
+
+    @Test
+    void shouldNotTakeItsFirstIdentityFromOneReportedAddress()
+    {
+        for (final int id : List.of(1, 2))
+        {
+            cluster.node(id).follow(-1, 1);
+            cluster.node(id).identity = 0;
+        }
+        lead(3, OTHER);
+        final UkehiClient client = UkehiClient.open(cluster.context().endpoints(cluster.endpoint(1)));
+        cluster.clients.add(client);
+        cluster.await(client, ends, "the first answer", () -> client.core.members.all()[0].isOpen);
+        cluster.node(1).tellMembers(1, cluster.endpoint(1) + "," + cluster.endpoint(2) + "," + cluster.endpoint(3));
+
+        cluster.await(client, ends, "the search",
+            () -> cluster.node(3).connectCount > 2 || cluster.node(3).openCount > 0);
+        assertEquals(0, cluster.node(3).openCount);
+    }
 }
