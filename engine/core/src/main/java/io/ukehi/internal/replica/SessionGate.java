@@ -568,8 +568,13 @@ public final class SessionGate
             return true;
         }
         final long intervalNs = session.timeoutNs() / KEEP_ALIVES_IN_TIMEOUT;
-        return 0 == roundsBehind ? sessions.silenceNs(session) > intervalNs :
-            0 == (roundsBehind - 1) % Math.max(1, intervalNs / KEEP_ALIVE_INTERVAL_NS);
+        if (0 == roundsBehind)
+        {
+            return sessions.silenceNs(session) > intervalNs;
+        }
+        // A client that was away in the last of these rounds may not have time to wait for the next.
+        return 0 == (roundsBehind - 1) % Math.max(1, intervalNs / KEEP_ALIVE_INTERVAL_NS) ||
+            sessions.silenceNs(session) > 2 * intervalNs;
     }
 
     /** If there is no room for this entry, the next one is due long before a session expires. */

@@ -23,14 +23,18 @@ import io.ukehi.statemachine.ClientIdentity;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.StateMachine;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sessions of a cluster of one, whose leader commits what it takes in the same cycle. */
 class SessionGateTest
@@ -488,5 +492,39 @@ class SessionGateTest
         pass(5_000);
 
         assertEquals(10, log.lastIndex() - before, 1, "a quarter of the timeout apart");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {7_600, 8_500, 9_400})
+    void shouldRenewTheSessionOfAClientThatReturnsLateWhileCommitsAreSlow(final int returnMs)
+    {
+        limits = new SessionLimits(2, 10_000 * MS, 4, 1000, 100);
+        start(log.lastIndex());
+        awaitLeadership();
+        final long session = open(ALICE);
+        // A client that stays away makes the leader write an entry in each round.
+        open(BOB);
+        present.clear();
+        log.holdFlushes(true);
+
+        final Queue<Long> flushEndsNs = new ArrayDeque<>();
+        for (int ms = 0; ms < 13_000; ms++)
+        {
+            if (returnMs == ms)
+            {
+                present.add(ALICE);
+            }
+            final long lastIndex = log.lastIndex();
+            cycle();
+            if (log.lastIndex() > lastIndex)
+            {
+                flushEndsNs.add(nowNs + 600 * MS);
+            }
+            if (flushEndsNs.remove(nowNs))
+            {
+                assertTrue(log.completeOldestFlush());
+            }
+        }
+        assertNotNull(replica.sessions().get(session));
     }
 }
