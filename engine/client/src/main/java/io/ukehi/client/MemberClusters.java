@@ -127,30 +127,46 @@ final class MemberClusters
             members.forgetStrayReport();
         }
         split = members.describeClusters();
-        if (isSplit())
+        if (0 == own)
         {
-            return;
+            bindToFirst();
         }
-        long common = 0;
+        else if (!isSplit())
+        {
+            bindToSuccessor();
+        }
+    }
+
+    /** Binds during a split too, because only a list of members from the client's own cluster can end the split. */
+    private void bindToFirst()
+    {
         for (final Member member : members.all())
         {
-            common = member.isExpected && 0 != member.identity ? member.identity : common;
-        }
-        if (0 == own && 0 != common)
-        {
             // A list from before the cluster had an identity may name an address that has changed hands since.
-            if (!members.isConfiguredIn(common) && !isOfMost(common))
+            if (0 == own && member.isExpected &&
+                (members.isConfiguredIn(member.identity) || !isSplit() && isOfMost(member.identity)))
             {
-                return;
+                own = member.identity;
             }
-            own = common;
+        }
+        if (0 != own)
+        {
             for (final Member member : members.all())
             {
                 // It has answered before the cluster began, which does not mean that it has lost its data.
                 member.hasSentIdentity &= 0 != member.identity;
             }
         }
-        else if (common != own && (!isChecked && members.isConfiguredIn(common) || isOfMost(common)))
+    }
+
+    private void bindToSuccessor()
+    {
+        long common = 0;
+        for (final Member member : members.all())
+        {
+            common = member.isExpected && 0 != member.identity ? member.identity : common;
+        }
+        if (common != own && (!isChecked && members.isConfiguredIn(common) || isOfMost(common)))
         {
             own = common;
             listener.onSuccessor();

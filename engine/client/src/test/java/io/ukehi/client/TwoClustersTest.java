@@ -304,5 +304,12 @@ class TwoClustersTest
         cluster.await(client, ends, "the search",
             () -> cluster.node(3).connectCount > 2 || cluster.node(3).openCount > 0);
         assertEquals(0, cluster.node(3).openCount);
+
+        cluster.node(1).identity = ONE;
+        lead(2, ONE);
+        cluster.await(client, ends, "two identities", () -> client.core.clusters.isSplit());
+        cluster.node(1).tellMembers(2, cluster.endpoint(1) + "," + cluster.endpoint(2));
+        cluster.await(client, ends, "a session", () -> cluster.node(2).openCount > 0);
+        assertEquals(0, cluster.node(3).openCount);
     }
 }
