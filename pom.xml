@@ -135,8 +135,8 @@
                             <arg>-Xlint:all,-processing,-serial</arg><arg>-Werror</arg>
                             <!-- The Javadoc has only the API, so javac checks the comments of the internal classes. -->
                             <arg>-Xdoclint:all/protected,-missing</arg><arg>-Xdoclint/package:-io.ukehi.codecs.*</arg>
-                            <!-- A forked javac ends before the JVM's second compiler has paid for itself. -->
-                            <arg>-J-XX:TieredStopAtLevel=1</arg>
+                            <!-- A forked javac ends before the JVM's second compiler has paid for itself, and begins with 8 MB. -->
+                            <arg>-J-XX:TieredStopAtLevel=1</arg><arg>-J-Xms256m</arg>
                         </compilerArgs>
                     </configuration>
                 </plugin>
