@@ -185,6 +185,7 @@ class LeaderDecisionsTest
     }
 
     @Test
+    @Tag("long")
     void shouldRunTheTerminationHookOnlyWhenTheNodeStopsByItself()
     {
         start(1, 1, context -> context);

@@ -132,6 +132,7 @@ class ServiceBridgeTest
     }
 
     @Test
+    @Tag("long")
     void shouldKeepTimersAndOwnMessagesOverASnapshot()
     {
         send("timer 1 2000", "timer 2 1000", "timer 3 500", "cancel 3", "self self x", "self y", "due 9 7 8");
@@ -422,6 +423,7 @@ class ServiceBridgeTest
     }
 
     @Test
+    @Tag("long")
     void shouldWorkBehindOtherServicesAndReportWhatItLacks()
     {
         final StateMachineTester<StateMachine> wrapped = new StateMachineTester<>(

@@ -98,6 +98,7 @@ class KvMemoryTest
 
     @ParameterizedTest
     @ValueSource(ints = {1000, 525_000, 656_000, 918_000})
+    @Tag("long")
     void shouldRewriteAFullStoreWhileASnapshotIsPending(final int length)
     {
         final byte[] value = new byte[length];

@@ -100,6 +100,7 @@ class InvokedNodeTest
     }
 
     @RepeatedTest(5)
+    @Tag("long")
     void shouldEndOnTheThreadThatInvokesItWhenAnotherClosesIt() throws Exception
     {
         try (TestCluster cluster = cluster(Durability.BATCH).start())

@@ -106,6 +106,7 @@ class KeysAndNamesTest
     }
 
     @Test
+    @Tag("long")
     void shouldApplyAKeyOnceFromAnyMemberAndSettleIt()
     {
         // The first call is made before there is a leader, or a majority.
@@ -134,6 +135,7 @@ class KeysAndNamesTest
     }
 
     @Test
+    @Tag("long")
     void shouldLetASuccessorContinueAndShutOutItsPredecessor()
     {
         cluster.start().awaitLeader();
@@ -290,6 +292,7 @@ class KeysAndNamesTest
     }
 
     @Test
+    @Tag("long")
     void shouldRefuseNewKeysWhenTheTableIsFullAndStillAnswerTheOthers()
     {
         cluster.settings(context -> context.stateMachine(new Counting()).keysLimit(16 * 1024)).start();
@@ -321,6 +324,7 @@ class KeysAndNamesTest
     }
 
     @Test
+    @Tag("long")
     void shouldKeepAReplyForTheSuccessorUntilItsCallbackHasReturned()
     {
         // Without a majority the first reply cannot come before its callback is attached.

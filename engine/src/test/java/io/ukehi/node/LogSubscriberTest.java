@@ -168,6 +168,7 @@ class LogSubscriberTest
     }
 
     @Test
+    @Tag("long")
     void shouldDeliverCommandsThatAreLongerThanMessages() throws Exception
     {
         try (TestCluster cluster = new TestCluster(directory, 1))
@@ -198,6 +199,7 @@ class LogSubscriberTest
     }
 
     @Test
+    @Tag("long")
     void shouldBeginAgainWithTheCommandAtWhichTheListenerFailed() throws Exception
     {
         try (TestCluster cluster = new TestCluster(directory, 1))
@@ -217,6 +219,7 @@ class LogSubscriberTest
 
     /** Which commands were not applied is then known from the note beside the snapshot, or not at all. */
     @Test
+    @Tag("long")
     void shouldDeliverCommandsFromBeforeTheSnapshotWithWhichTheMemberHasStarted() throws Exception
     {
         try (TestCluster cluster = new TestCluster(directory, 1))

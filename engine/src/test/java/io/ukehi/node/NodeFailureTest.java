@@ -93,6 +93,7 @@ class NodeFailureTest
 
     /** At first the client is connected. At the second start the node fails before the client has connected. */
     @Test
+    @Tag("long")
     void shouldEndTheCallsOfItsOwnClientWithItsFailure() throws Exception
     {
         final int[] ports = FreePorts.pick(2);

@@ -58,6 +58,7 @@ class NodeHttpTest
     }
 
     @Test
+    @Tag("long")
     void shouldServeWhatAMemberCounts() throws Exception
     {
         try (TestCluster cluster = cluster(3).start())

@@ -89,6 +89,7 @@ class NodeLaunchTest
 
     @ParameterizedTest
     @EnumSource(value = DriverMode.class, names = {"EMBEDDED", "INVOKER"})
+    @Tag("long")
     void shouldSayWhichPortIsInUseByWhom(final DriverMode mode) throws Exception
     {
         final int[] ports = FreePorts.pick(2);

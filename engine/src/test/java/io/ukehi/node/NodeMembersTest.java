@@ -136,6 +136,7 @@ class NodeMembersTest
     }
 
     @Test
+    @Tag("long")
     void shouldShrinkToOneAlsoWhenTheLeaderIsRemoved() throws Exception
     {
         try (TestCluster cluster = cluster(3, 0))

@@ -167,6 +167,7 @@ class QuorumRecoveryTest
 
     /** As when the tool was killed, or is asked twice. */
     @Test
+    @Tag("long")
     void shouldBeDoneAgainWithoutHarm() throws Exception
     {
         try (TestCluster cluster = new TestCluster(directory, 3))

@@ -526,6 +526,7 @@ class SecurityTest
     }
 
     @Test
+    @Tag("long")
     void shouldTellTheStateMachineWhoHasSentEachCommand() throws Exception
     {
         final List<ClientIdentity> senders = new CopyOnWriteArrayList<>();
@@ -653,6 +654,7 @@ class SecurityTest
     }
 
     @Test
+    @Tag("long")
     void shouldServeSeveralGroupsWithOneSetOfKeys() throws Exception
     {
         final int[] ports = FreePorts.pick(2);

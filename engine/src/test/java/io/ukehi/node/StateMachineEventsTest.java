@@ -180,6 +180,7 @@ class StateMachineEventsTest
     }
 
     @Test
+    @Tag("long")
     void shouldKeepASessionClosedOverASnapshotAndTellItsClientAgain() throws Exception
     {
         try (TestCluster cluster = launch(); UkehiClient client = connect(cluster.awaitLeader()))

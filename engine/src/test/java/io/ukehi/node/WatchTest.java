@@ -76,6 +76,7 @@ class WatchTest
     }
 
     @Test
+    @Tag("long")
     void shouldReceiveEachChangeOnceAlsoFromTheNextLeader() throws Exception
     {
         try (TestCluster cluster = new TestCluster(directory, 3))
@@ -143,6 +144,7 @@ class WatchTest
     }
 
     @Test
+    @Tag("long")
     void shouldServeTheNextCallWhenAListenerHasThrownDuringOne() throws Exception
     {
         try (TestCluster cluster = new TestCluster(directory, 1).start();

@@ -261,6 +261,7 @@ class ReplayTest
     }
 
     @Test
+    @Tag("long")
     void shouldKeepAFailureThatWasRecordedAfterTheMomentOfARestore(@TempDir final Path restored)
     {
         assertEquals(0, new CommandLine(new RestoreCommand()).execute(root.resolve("archive").toString(), "--to",

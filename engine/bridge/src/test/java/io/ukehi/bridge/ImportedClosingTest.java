@@ -18,6 +18,7 @@ import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -166,6 +167,7 @@ class ImportedClosingTest
 
     /** The timer is the one that would end the session for want of a gateway. */
     @Test
+    @Tag("long")
     void shouldCloseBeforeTheFirstTimerIfNoLeaderDecides()
     {
         begin(true, ServiceBridge::decideOnEveryMember);

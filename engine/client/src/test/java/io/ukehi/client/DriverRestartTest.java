@@ -180,6 +180,7 @@ class DriverRestartTest
     }
 
     @Test
+    @Tag("long")
     void shouldLaunchAnotherDriverWhenTheThreadOfItsOwnHasEnded()
     {
         final Set<Thread> others = Thread.getAllStackTraces().keySet();
@@ -219,6 +220,7 @@ class DriverRestartTest
     }
 
     @Test
+    @Tag("long")
     void shouldBeClosedWithoutADriverAsWithOne()
     {
         driver = launchDriver();

@@ -213,6 +213,7 @@ class TwoClustersTest
     }
 
     @Test
+    @Tag("long")
     void shouldWaitLongerWhenTheSilentMembersMayBeAnotherSite()
     {
         cluster.node(1).close();
@@ -221,6 +222,7 @@ class TwoClustersTest
     }
 
     @Test
+    @Tag("long")
     void shouldWaitLongerForOneMemberWhenAnotherHasHeardOfASecondCluster()
     {
         cluster.node(1).close();
@@ -288,6 +290,7 @@ class TwoClustersTest
     }
 
     @Test
+    @Tag("long")
     void shouldNotTakeItsFirstIdentityFromOneReportedAddress()
     {
         for (final int id : List.of(1, 2))

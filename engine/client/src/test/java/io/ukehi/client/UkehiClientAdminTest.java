@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -57,6 +58,7 @@ class UkehiClientAdminTest
     }
 
     @Test
+    @Tag("long")
     void shouldSayThatTheTargetDoesNotLeadWhenTheTransferIsGivenUp()
     {
         assertTrue(assertThrows(ClientTimeoutException.class, () -> client.transferLeadership(3, TIMEOUT.dividedBy(4)))
@@ -64,6 +66,7 @@ class UkehiClientAdminTest
     }
 
     @Test
+    @Tag("long")
     void shouldTellWhyItWasRefused()
     {
         cluster.node(2).adminCode = AdminCode.NO_SUCH_MEMBER;
@@ -96,6 +99,7 @@ class UkehiClientAdminTest
     }
 
     @Test
+    @Tag("long")
     void shouldSayWhoIsSilentWhenNobodyAnswers()
     {
         cluster.node(1).isSilent = true;

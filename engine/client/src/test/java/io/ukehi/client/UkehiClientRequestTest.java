@@ -68,6 +68,7 @@ class UkehiClientRequestTest extends FakeClusterTest
     }
 
     @Test
+    @Tag("long")
     void shouldAskMembersHowTheyAreWithoutALeader()
     {
         cluster.node(2).follow(-1, 9);

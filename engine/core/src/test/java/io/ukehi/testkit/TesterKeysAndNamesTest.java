@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -60,6 +61,7 @@ class TesterKeysAndNamesTest
     }
 
     @Test
+    @Tag("long")
     void shouldKeepAKeyThroughASnapshotUntilItsRetentionHasEnded()
     {
         final Instant sent = tester.now();

@@ -65,6 +65,7 @@ class FirstStepsTest
     }
 
     @Test
+    @Tag("long")
     void shouldEndAWaitingCommandAndTheWaitForALeaderWhenTheNodeCloses() throws Exception
     {
         final UkehiNode node = UkehiNode.launch(context(1));

@@ -80,6 +80,7 @@ class CodecPropertiesTest
     }
 
     @Test
+    @org.junit.jupiter.api.Tag("long")
     void shouldRefuseBytesThatAreCutOrExtended()
     {
         final Codec<Tree> codec = Codec.of(Tree.class);

@@ -13,6 +13,7 @@ import io.ukehi.statemachine.StateMachine;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -144,6 +145,7 @@ class CheckedSnapshotsTest extends ThreeMembers
     }
 
     @Test
+    @Tag("long")
     void shouldClaimNoTurnForASnapshotThatTheLeaderSkips()
     {
         List.of(first, second, third).forEach(machine -> machine.isPausing = true);

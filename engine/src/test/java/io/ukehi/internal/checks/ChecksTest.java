@@ -11,6 +11,7 @@ import io.ukehi.statemachine.StateMachine;
 import io.ukehi.statemachine.TableDigests;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -151,6 +152,7 @@ class ChecksTest extends ThreeMembers
     }
 
     @Test
+    @Tag("long")
     void shouldSendNoMessageWhenItDiffersWhileCatchingUp()
     {
         begin(() -> new Build().publishing());

@@ -193,6 +193,7 @@ class BackupCommandTest
 
     /** A member that has not been heard prevents new cluster limits. */
     @Test
+    @Tag("long")
     void shouldKeepTheLimitOfTimersWhenRestoredWithoutAMember() throws Exception
     {
         launchAll(members(0), root.resolve("old"));

@@ -225,6 +225,7 @@ class OutputTest
     }
 
     @Test
+    @Tag("long")
     void shouldImportJoinedFilesInEachEncodingOfUnicode()
     {
         try (UkehiClient client = UkehiClient.connect(new ClientContext().embeddedDriver(true).endpoints(endpoint)))

@@ -155,6 +155,7 @@ class StoreCommandsTest
     }
 
     @Test
+    @Tag("long")
     void shouldPrintTheChangesOfWatchedKeys()
     {
         final long from;
@@ -288,6 +289,7 @@ class StoreCommandsTest
     }
 
     @Test
+    @Tag("long")
     void shouldPrintKeysAndValuesThatCanBeToldApart()
     {
         try (UkehiClient client = client())
@@ -337,6 +339,7 @@ class StoreCommandsTest
     }
 
     @Test
+    @Tag("long")
     void shouldRemoveAKeyAfterItsTimeToLive()
     {
         for (final String time : List.of("30", "0s", "-5s", "soon", "4000d"))

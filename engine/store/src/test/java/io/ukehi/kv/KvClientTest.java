@@ -269,6 +269,7 @@ class KvClientTest
 
     /** The state machine version of the fake node is that of a cluster that is being upgraded. */
     @Test
+    @Tag("long")
     void shouldSayThatAMemberIsTooOldWhenItDoesNotKnowTransactions()
     {
         final KvException refusal = assertThrows(KvException.class, () -> kv.put("token", "abc", 30));

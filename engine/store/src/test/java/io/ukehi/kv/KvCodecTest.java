@@ -4,6 +4,7 @@ import io.ukehi.internal.table.TreeVerifier;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
@@ -53,6 +54,7 @@ class KvCodecTest
     }
 
     @Test
+    @Tag("long")
     void shouldAnswerAnythingTheSameWayOnEveryReplicaAndNeverThrow()
     {
         final Random random = new Random(11);

@@ -83,6 +83,7 @@ class EarlyWritesTest
     }
 
     @Test
+    @org.junit.jupiter.api.Tag("long")
     void shouldFindANewConstantInAnOldCommandWhenTheTestNamesNoVersion()
     {
         final TypedTester<String, String, Fee> tester = TypedTester.of(Shop::new);

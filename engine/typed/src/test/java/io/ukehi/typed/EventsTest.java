@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.ukehi.typed.Failures.assertFails;
@@ -175,6 +176,7 @@ class EventsTest
     }
 
     @Test
+    @Tag("long")
     void shouldFailTheFirstStepWhenTheFirstTermWasRefused()
     {
         final TypedTester<Long, Long, Long> tester = TypedTester.of(() -> new Holds()

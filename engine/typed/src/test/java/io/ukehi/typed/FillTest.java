@@ -71,6 +71,7 @@ class FillTest
     }
 
     @Test
+    @Tag("long")
     void shouldFillInBoundedStepsWithoutCommandsAndThroughARestart()
     {
         tester.apply(new Put(0, 1000, 1));
@@ -106,6 +107,7 @@ class FillTest
     }
 
     @Test
+    @Tag("long")
     void shouldReportAndRepeatARefusedStep()
     {
         tester.apply(new Put(0, 300, 1));

@@ -197,6 +197,7 @@ class HistoryTest
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("long")
     void shouldCompareSnapshotsOrRepliesWithoutADigest(final boolean hasSnapshots) throws IOException
     {
         Files.delete(file);

@@ -244,6 +244,7 @@ class TypedMachineTest
     }
 
     @Test
+    @Tag("long")
     void shouldPassTimersSessionsAndMessages()
     {
         final Instant start = tester.now();

@@ -11,6 +11,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -108,6 +109,7 @@ class CommandWindowTest
     /** Beside a map, which cannot be wrong. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    @Tag("long")
     void shouldSendTheRecordsOfAllCommandsThatHaveNotEnded(final long seed)
     {
         final Random random = new Random(seed);

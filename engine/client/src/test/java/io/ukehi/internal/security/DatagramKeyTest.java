@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class DatagramKeyTest
@@ -72,6 +73,7 @@ class DatagramKeyTest
     }
 
     @Test
+    @Tag("long")
     void shouldOpenEachDatagramOnceInAnyOrderWithinTheWindow()
     {
         final Random random = new Random(1);

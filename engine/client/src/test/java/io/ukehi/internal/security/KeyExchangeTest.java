@@ -186,6 +186,7 @@ class KeyExchangeTest
     /** As when a command ends, or a member stops, in the middle of a key exchange. */
     @ParameterizedTest
     @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    @Tag("long")
     void shouldNotWarnWhenAnAskerGoesAway(final boolean isAfterHandshake, final boolean isReset) throws Exception
     {
         final Socket connection = connect();
@@ -476,6 +477,7 @@ class KeyExchangeTest
     }
 
     @Test
+    @Tag("long")
     void shouldGiveNoKeyTheRoleOfAnotherCertificateWithTheSameName() throws Exception
     {
         final int writersId = ask(client).sealingKey().id;

@@ -232,6 +232,7 @@ class TcpPortTest
     }
 
     @Test
+    @Tag("long")
     void shouldCopyLongContentBothWaysWhenTheCallerHasEndedItsHalf() throws Exception
     {
         open(NEVER_NS, NEVER_NS);

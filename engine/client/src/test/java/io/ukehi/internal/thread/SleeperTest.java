@@ -11,6 +11,7 @@ import java.nio.channels.DatagramChannel;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -80,6 +81,7 @@ class SleeperTest
 
     /** Each handover may fall into any moment around a sleep. One that is missed is never seen. */
     @Test
+    @Tag("long")
     void shouldMissNoHandover() throws Exception
     {
         final AtomicInteger handedOver = new AtomicInteger();

@@ -10,6 +10,7 @@ import io.ukehi.internal.raft.Configuration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Thesis 4.1 and 4.3: what is in force, and what a majority of it is. */
@@ -96,6 +97,7 @@ class MembershipTest
 
     /** Against counting by hand, over random sets, joint ones and ones without this node among them. */
     @Test
+    @Tag("long")
     void shouldNeedAMajorityOfEachSetWhoeverCounts()
     {
         final SplittableRandom random = new SplittableRandom(3);

@@ -177,6 +177,7 @@ class WalReaderTest
     }
 
     @Test
+    @Tag("long")
     void shouldFindEveryFlippedBitOfTermVoteAndIdentity()
     {
         for (final String file : new String[]{HardStateFile.FILE_NAME, IdentityFile.FILE_NAME})

@@ -113,6 +113,7 @@ class AlertPolicyTest
 
     /** Seed 96318938169071: the next process read the repair from pages that count as clean, and power took it back. */
     @Test
+    @Tag("long")
     void shouldKeepARepairThatWasFoundWhenItsFsyncHadFailedAndPowerIsLostLater()
     {
         int failures = 0;

@@ -16,6 +16,7 @@ import io.ukehi.sim.SimDiskFaults.Operation;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -90,6 +91,7 @@ class LogFailureTest
 
     @ParameterizedTest
     @EnumSource(Durability.class)
+    @Tag("long")
     void shouldNeverWriteAgainWhenATruncationFailedOnce(final Durability durability)
     {
         for (final Operation operation : new Operation[] {Operation.FSYNC, Operation.DELETE, Operation.FSYNC_DIRECTORY})

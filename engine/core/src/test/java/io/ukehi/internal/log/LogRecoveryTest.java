@@ -169,6 +169,7 @@ class LogRecoveryTest extends RecoveryTest
 
     @ParameterizedTest
     @ValueSource(strings = {"wal-00000000.seg", "wal-00000001.seg"})
+    @Tag("long")
     void shouldRefuseWhenAnyByteOfAnOlderSegmentIsWrong(final String name)
     {
         for (int at = SegmentHeader.LENGTH; at < 8 * 1024; at += 5)
@@ -208,6 +209,7 @@ class LogRecoveryTest extends RecoveryTest
     }
 
     @Test
+    @Tag("long")
     void shouldGoByTheOtherMarkWhenOneIsWrong()
     {
         final DurableMark mark = new DurableMark();

@@ -28,6 +28,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntUnaryOperator;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -106,6 +107,7 @@ class TrailersTest
     }
 
     @Test
+    @Tag("long")
     void shouldLeaveTheHeaderAloneWhileBatchesVary()
     {
         final SplittableRandom random = new SplittableRandom(1);
@@ -157,6 +159,7 @@ class TrailersTest
 
     /** The manual exempts only the last batch. That must hold although the power goes during the next one. */
     @Test
+    @Tag("long")
     void shouldReportDamageBeforeTheLastBatchWhereverThePowerGoes()
     {
         boolean isCut = true;

@@ -130,6 +130,7 @@ class TimerMemoryTest
     }
 
     @Test
+    @Tag("long")
     void shouldForgetNewTimersThatASnapshotHasPassed()
     {
         final int count = 10_000;

@@ -318,6 +318,7 @@ class HttpEndpointTest
     }
 
     @Test
+    @Tag("long")
     void shouldEndARequestWhenTheMemberTakesTooLong() throws Exception
     {
         member.isHeld = true;

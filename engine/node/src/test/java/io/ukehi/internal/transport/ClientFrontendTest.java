@@ -238,6 +238,7 @@ class ClientFrontendTest extends FrontendTest
     }
 
     @Test
+    @Tag("long")
     void shouldCloseASessionOnlyAfterSilence()
     {
         final ClientProbe silent = harness.connected(5, true);

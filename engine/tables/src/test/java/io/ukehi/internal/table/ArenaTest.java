@@ -8,6 +8,7 @@ import io.ukehi.internal.assertion.Invariant;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ArenaTest
@@ -15,6 +16,7 @@ class ArenaTest
     private final Arena arena = new Arena();
 
     @Test
+    @Tag("long")
     void shouldNeverHandOutMemoryThatIsInUse()
     {
         for (int seed = 1; seed <= 20; seed++)

@@ -208,6 +208,7 @@ class LauncherTest
 
     /** JMH's forks would inherit a heap that is meant for the benchmarks of clusters. */
     @Test
+    @Tag("long")
     void shouldFindAJdkForJmhAndSetNoHeap() throws Exception
     {
         final Path java = Files.createDirectories(tree.resolve("jdk/bin")).resolve("java");

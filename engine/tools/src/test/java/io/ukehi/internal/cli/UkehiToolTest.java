@@ -118,6 +118,7 @@ class UkehiToolTest
     }
 
     @Test
+    @Tag("long")
     void shouldRefuseAVariableInAPathUnlessThatPartExists() throws Exception
     {
         for (final String name : new String[]{"$HOME/x", "x-${DATE}", "%APPDATA%/x", "$home"})

@@ -129,6 +129,7 @@ class WalCommandTest
 
     @ParameterizedTest
     @ValueSource(strings = {"inspect", "verify", "dump", "salvage", "convert"})
+    @Tag("long")
     void shouldExplainEachCommandWhenAskedForHelp(final String command)
     {
         assertTrue(run(0, "wal", command, "--help").contains("Usage: ukehi wal " + command));
@@ -574,6 +575,7 @@ class WalCommandTest
 
     /** A new type of entry fails this test until it has a name. Scripts read the number in JSON, which must stay. */
     @Test
+    @Tag("long")
     void shouldDumpEachTypeWithItsOwnNameAsTextAndWithItsNumberAsJson() throws IllegalAccessException
     {
         final List<Integer> types = new ArrayList<>();

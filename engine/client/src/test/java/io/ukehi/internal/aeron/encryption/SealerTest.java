@@ -283,6 +283,7 @@ class SealerTest
     }
 
     @Test
+    @Tag("long")
     void shouldAnswerAnyNumberOfClientsFromAFewBuffers()
     {
         for (int round = 0; round < 3; round++)
@@ -347,6 +348,7 @@ class SealerTest
     }
 
     @Test
+    @Tag("long")
     void shouldKeepAStreamForItsOwnerUntilItIsSilent()
     {
         final StreamOwners owners = new StreamOwners(0);
