@@ -315,7 +315,9 @@
             <id>short</id>
             <activation><property><name>!test</name></property></activation>
             <properties>
-                <excludedGroups>long</excludedGroups><forkCount>2</forkCount>
+                <excludedGroups>long</excludedGroups>
+                <!-- A module with few tests sets 1, because more forks need a further JVM that finds the tests. -->
+                <forkCount>2</forkCount>
                 <!-- These tests end before the JVM's second compiler has paid for itself. -->
                 <test.jit>-XX:TieredStopAtLevel=1</test.jit>
             </properties>

@@ -7,6 +7,8 @@
     <name>Ukehi benchmarks</name>
     <description>JMH benchmarks of the hot path, jcstress tests, and whole clusters under load beside their peers; depends on the engine, never the other way round.</description>
 
+    <properties><forkCount>1</forkCount></properties>
+
     <dependencies>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-engine</artifactId></dependency>
         <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId></dependency>

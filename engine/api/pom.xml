@@ -7,6 +7,8 @@
     <name>Ukehi API</name>
     <description>What a state machine implements, and the types and basics that all modules share.</description>
 
+    <properties><forkCount>1</forkCount></properties>
+
     <dependencies>
         <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId></dependency>
 

@@ -7,6 +7,8 @@
     <name>Ukehi bridge</name>
     <description>Runs services of Aeron Cluster on Ukehi, and serves their clients.</description>
 
+    <properties><forkCount>1</forkCount></properties>
+
     <dependencies>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-core</artifactId></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-client</artifactId></dependency>

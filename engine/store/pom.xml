@@ -7,6 +7,8 @@
     <name>Ukehi store</name>
     <description>The key-value store: its state machine and its client.</description>
 
+    <properties><forkCount>1</forkCount></properties>
+
     <dependencies>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-client</artifactId></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-tables</artifactId></dependency>

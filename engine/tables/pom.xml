@@ -7,6 +7,8 @@
     <name>Ukehi tables</name>
     <description>Ordered off-heap maps for state machines, with snapshots, digest, limit and undo.</description>
 
+    <properties><forkCount>1</forkCount></properties>
+
     <dependencies>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-api</artifactId></dependency>
 

@@ -8,6 +8,7 @@
     <description>Compiles and tests the wallet in this build; the engine's tests run the other examples. The pom.xml of each example is for users, and needs an installed Ukehi.</description>
 
     <properties>
+        <forkCount>1</forkCount>
         <maven.install.skip>true</maven.install.skip>
         <maven.deploy.skip>true</maven.deploy.skip>
         <wallet.spring-boot.version>${spring-boot.version}</wallet.spring-boot.version>

@@ -7,6 +7,8 @@
     <name>Ukehi for Micrometer</name>
     <description>Passes the metrics of a node to Micrometer, with the names and labels of its route /metrics.</description>
 
+    <properties><forkCount>1</forkCount></properties>
+
     <dependencies>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-engine</artifactId></dependency>
         <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><version>${micrometer.version}</version></dependency>
