@@ -256,8 +256,9 @@ final class Explanations
         if (core.clusters.isForeign(member))
         {
             return (0 == member.identity ? "belongs to no cluster" :
-                "belongs to cluster " + ClusterIdentities.text(member.identity)) + ", and this client to cluster " +
-                core.clusters.describeOwn();
+                "belongs to cluster " + ClusterIdentities.text(member.identity)) + (core.clusters.isUnbound() ?
+                ", but neither an endpoint nor a majority has confirmed this client's cluster" :
+                ", and this client to cluster " + core.clusters.describeOwn());
         }
         if (null != member.answer)
         {

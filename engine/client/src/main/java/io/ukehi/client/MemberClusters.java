@@ -1,5 +1,6 @@
 package io.ukehi.client;
 
+import io.ukehi.codecs.client.ConnectReplyDecoder;
 import io.ukehi.internal.client.ClientTransport;
 import io.ukehi.internal.client.ClusterIdentities;
 import io.ukehi.internal.client.Member;
@@ -44,6 +45,8 @@ final class MemberClusters
     private final FirstCheck firstCheck;
     /** Identity of the client's cluster; 0 while it knows none. */
     private long own;
+    /** Whether any address has sent an identity, even one that the client could not take. */
+    private boolean mayHaveBegun;
     private String split;
     private boolean isChecked;
     private boolean hasAskedAgain;
@@ -64,6 +67,7 @@ final class MemberClusters
     {
         final boolean isNews = !member.hasSentIdentity || identity != member.identity;
         member.hasSentIdentity = true;
+        mayHaveBegun |= 0 != identity;
         member.identity = identity;
         if (isNews)
         {
@@ -74,13 +78,27 @@ final class MemberClusters
     /** Whether an address has last answered for the client's cluster. False for null. */
     boolean isOwn(final Member member)
     {
-        return null != member && own == member.identity && (0 != own || !named.isNamed());
+        return null != member && own == member.identity && (0 != own || isOwnWithoutIdentity(member));
+    }
+
+    /** Once the cluster may have begun, a reported address without an identity may be a new cluster's. */
+    private boolean isOwnWithoutIdentity(final Member member)
+    {
+        final boolean isTooOldForOne =
+            null != member.answer && member.protocol < ConnectReplyDecoder.identitySinceVersion();
+        return !named.isNamed() && (!mayHaveBegun || isTooOldForOne || members.isConfigured(member));
     }
 
     /** Whether an address has answered, but not for the client's cluster. */
     boolean isForeign(final Member member)
     {
         return member.hasSentIdentity && !isOwn(member);
+    }
+
+    /** Whether neither the settings nor the members have given the client an identity. */
+    boolean isUnbound()
+    {
+        return 0 == own && !named.isNamed();
     }
 
     /** Names the client's cluster in messages. */
@@ -169,6 +187,7 @@ final class MemberClusters
         if (common != own && (!isChecked && members.isConfiguredIn(common) || isOfMost(common)))
         {
             own = common;
+            mayHaveBegun = 0 != own;
             listener.onSuccessor();
         }
     }

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One list of endpoints, and members that belong to two clusters. */
@@ -314,5 +315,39 @@ class TwoClustersTest
         cluster.node(1).tellMembers(2, cluster.endpoint(1) + "," + cluster.endpoint(2));
         cluster.await(client, ends, "a session", () -> cluster.node(2).openCount > 0);
         assertEquals(0, cluster.node(3).openCount);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({"2, false", "3, false", "3, true"})
+    void shouldNotFollowAReportedAddressWithoutIdentityOnceAMemberHasSentOne(
+        final int reusedId, final boolean isRemovalKnown)
+    {
+        for (final int id : List.of(1, 2, 3))
+        {
+            cluster.node(id).follow(-1, 1);
+            cluster.node(id).identity = 3 == id ? ONE : 0;
+        }
+        final UkehiClient client = UkehiClient.open(cluster.context().endpoints(cluster.endpoint(1)));
+        cluster.clients.add(client);
+        cluster.await(client, ends, "the first answer", () -> client.core.members.all()[0].isOpen);
+        cluster.node(1).tellMembers(1, cluster.endpoint(1) + "," + cluster.endpoint(2) + "," + cluster.endpoint(3));
+        cluster.await(client, ends, "the identity",
+            () -> null != client.core.members.withId(3) && ONE == client.core.members.withId(3).identity);
+        if (isRemovalKnown)
+        {
+            cluster.node(1).tellMembers(2, cluster.endpoint(1) + "," + cluster.endpoint(2));
+            cluster.await(client, ends, "the removal", () -> !client.core.members.withId(3).isExpected);
+        }
+
+        lead(reusedId, 0);
+        final long connects = cluster.node(reusedId).connectCount;
+        cluster.await(client, ends, "the search",
+            () -> cluster.node(reusedId).connectCount > connects + 2 || cluster.node(reusedId).openCount > 0);
+        assertEquals(0, cluster.node(reusedId).openCount);
+
+        cluster.node(reusedId).follow(-1, 1);
+        lead(1, ONE);
+        cluster.await(client, ends, "a session", () -> cluster.node(1).openCount > 0);
     }
 }
