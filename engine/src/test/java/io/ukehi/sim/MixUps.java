@@ -21,6 +21,7 @@ import java.util.Set;
  * <ul>
  *   <li>an entry of a cluster is the same for all of its members, and a term has one leader;</li>
  *   <li>a leader has all entries that its cluster has acknowledged in earlier terms;</li>
+ *   <li>an older copy is in doubt before a member that remembers a later run accepts it;</li>
  *   <li>a read shows all that was acknowledged before it;</li>
  *   <li>no member begins a cluster while members of an existing one can tell it, or before it has waited for silent
  *   ones;</li>
@@ -64,6 +65,8 @@ final class MixUps
     private long order;
     private long value;
     private boolean isStruck;
+    /** The copy that the latest act has restored, until it is in doubt; otherwise null. */
+    private Copy unnoticed;
     /** For people. */
     private final StringBuilder story = new StringBuilder();
 
@@ -184,7 +187,22 @@ final class MixUps
                     machine.cycle();
                 }
             }
+            checkRestoredCopy();
         }
+    }
+
+    /** The wait for witnesses hides most effects of a copy that nobody notices, so this checks the notice itself. */
+    private void checkRestoredCopy()
+    {
+        final Machine copy = null == unnoticed ? null : machines.get(unnoticed.address - 1);
+        if (null == copy || !copy.isUp() || 0 != copy.replica().raft().doubtfulTo())
+        {
+            unnoticed = null;
+            return;
+        }
+        Violation.check(copy.runNumber() == unnoticed.runIds + 1 || machines.stream().noneMatch(
+            other -> other != copy && other.runNumberOf(copy.memberId) == copy.runNumber()),
+            "an older copy is in doubt before a member accepts it", copy.address, copy.runNumber());
     }
 
     /** A node that learns that another has its id ends; nothing else may end one. */
@@ -252,6 +270,7 @@ final class MixUps
 
     private void act()
     {
+        unnoticed = null;
         final Machine machine = machines.get(random.nextInt(machines.size()));
         if (machine.isUp())
         {
@@ -334,6 +353,7 @@ final class MixUps
                 isStruck = true;
                 machine.disk = copy.disk.afterKill();
                 restored.add(machine);
+                unnoticed = copy;
                 return;
             }
         }

@@ -256,15 +256,18 @@ final class Restores implements ReplicaListener, ClientPresence
         snapshots = SnapshotStore.open(disk, new SnapshotConfig(1, 0, 512, 1));
         log = SegmentedLog.open(disk, new LogConfig().segmentLength(8192).maxPayloadLength(1024)
             .allocationSliceLength(8192).durability(Durability.EVERY).logId(1), () -> nowNs);
-        skip(nowNs - log.lastClusterTimeNs());
+        final boolean isRecovery = isLoss && random.nextBoolean();
+        // Release 0.4.0 has agreed on no protocol, and counts the time between two terms towards the retention.
+        final int protocol = isRecovery && random.nextBoolean() ? ClusterVersion.UNKNOWN : ClusterVersion.PRESENT;
+        skip(ClusterVersion.UNKNOWN == protocol ? 0 : nowNs - log.lastClusterTimeNs());
         final RaftConfig config = new RaftConfig(1, 1).committedTo(log.lastIndex());
         if (isLoss)
         {
             hardState.store(hardState.term() + Terms.SKIPPED, 0);
         }
-        if (isLoss && random.nextBoolean())
+        if (isRecovery)
         {
-            appendAsRecovery();
+            appendAsRecovery(protocol);
         }
         config.newIdentity = random.nextLong() | 1;
         config.randomSeed = random.nextLong();
@@ -293,12 +296,12 @@ final class Restores implements ReplicaListener, ClientPresence
     }
 
     /** A recovery of the quorum appends an entry with the time of the one before. */
-    private void appendAsRecovery()
+    private void appendAsRecovery(final int protocol)
     {
-        tell("as a recovery of the quorum");
+        tell("as a recovery of the quorum, with protocol " + protocol);
         final long term = log.lastTerm() + Terms.SKIPPED;
         final UnsafeBuffer payload =
-            new UnsafeBuffer(Configuration.ofVoters(1).withProtocol(ClusterVersion.PRESENT).toBytes());
+            new UnsafeBuffer(Configuration.ofVoters(1).withProtocol(protocol).toBytes());
         for (int i = 0; log.append(EntryType.CONFIGURATION, term, FencingToken.of(term, 1), log.lastClusterTimeNs(),
             payload, 0, payload.capacity()) < 0; i++)
         {
