@@ -5,7 +5,10 @@ import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.replica.Replica;
 import java.util.Arrays;
 
-/** Checks what a node does by itself: it applies in order, and gives up leadership and a transfer of it in time. */
+/**
+ * Checks what a node does by itself: it applies in order, changes the members one step at a time, and gives up
+ * leadership and a transfer of it in time.
+ */
 final class NodeRules
 {
     private final SimNode node;
@@ -18,6 +21,9 @@ final class NodeRules
     private long longestTimeoutNs;
     private long transferTerm;
     private long transferSinceNs;
+    /** The latest configuration that the node has had as a leader, and in which term. */
+    private long configurationIndex;
+    private long configurationTerm;
     private long appliedIndex;
     private long committedIndex;
     private long installedIndex;
@@ -48,6 +54,21 @@ final class NodeRules
     {
         checkQuorum(listenedNs);
         checkTransfer(nowNs);
+        checkConfiguration();
+    }
+
+    /** Changes that overlap rarely lead to two leaders, so this checks the overlap itself (thesis 4.1). */
+    private void checkConfiguration()
+    {
+        final Raft raft = node.raft();
+        if (node.isLeader())
+        {
+            Violation.check(configurationTerm != raft.term() || configurationIndex == raft.configurationIndex() ||
+                configurationIndex <= raft.commitIndex(),
+                "members change only after the last change is committed", node.id(), configurationIndex);
+            configurationTerm = raft.term();
+            configurationIndex = raft.configurationIndex();
+        }
     }
 
     /** A leader that has not heard a majority for as long as the longest election timeout is none (thesis 6.2). */
