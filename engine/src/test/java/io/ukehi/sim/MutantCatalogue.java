@@ -377,9 +377,10 @@ final class MutantCatalogue
     {
         add(41, "a snapshot is installed over a log of another history", "internal/replica/SnapshotExchange",
             "if (log.termAt(manifest.index()) != manifest.term())", "if (log.lastIndex() < manifest.index())");
-        add(41, "a node starts with a snapshot and a log of another history", "internal/replica/SnapshotStart",
+        MUTANTS.add(new Mutant("a node starts with a snapshot and a log of another history", 41,
+            "internal/replica/SnapshotStart",
             "if (index > 0 && (log.lastIndex() < index || log.termAt(index) != newest.term()))",
-            "if (index > 0 && log.lastIndex() < index)");
+            "if (index > 0 && log.lastIndex() < index)").huntedBy("internal.replica.ReplicaSnapshotTest"));
         add(41, "a log that holds a snapshot's last entry is dropped", "internal/replica/SnapshotExchange",
             "if (log.termAt(manifest.index()) != manifest.term())", "if (true)");
         add(43, "a transfer that makes no progress is waited for", "internal/consensus/SnapshotSender",
@@ -431,10 +432,10 @@ final class MutantCatalogue
             "if (changes.isRemoved())", "if (false)");
         add(23, "nothing is known of a member who was one before in this term", "internal/consensus/Replicators",
             "after[i] = ofThisTerm.get(id);", "after[i] = null;");
-        add(9, "a voter knows nobody but its own members", "internal/consensus/Election",
+        MUTANTS.add(new Mutant("a voter knows nobody but its own members", 9, "internal/consensus/Election",
             "isUpToDate(request) && eligibility.mayVoteFor(request.lastTerm, request.lastIndex);",
             "isUpToDate(request) && eligibility.mayVoteFor(request.lastTerm, request.lastIndex) &&\n" +
-            "            state.membership.current().isVoter(fromId);");
+            "            state.membership.current().isVoter(fromId);").huntedBy("internal.consensus.ScenarioHunt"));
         add(11, "members change while leadership is handed over", "internal/consensus/ConfigurationChange",
             "        if (appender.isHoldingBack())\n", "        if (false)\n");
         add(11, "a transfer of leadership is never given up", "internal/consensus/Handover",

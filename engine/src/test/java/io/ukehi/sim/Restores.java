@@ -211,6 +211,15 @@ final class Restores implements ReplicaListener, ClientPresence
         payload.putBytes(SessionCommandEntryEncoder.BLOCK_LENGTH, body);
         runUntil(() -> replica.gate().propose(clientId, type, payload, 0, payload.capacity()) >= 0);
         check(session.hasReply(sequence), "every request is answered");
+        if (0 == random.nextInt(8))
+        {
+            // The leader's gate drops a repeated command, so only this reaches the rule for one that is in the log.
+            tell("the entry again");
+            final Verdict verdict = session.verdict(sequence);
+            runUntil(() -> replica.raft().propose(type, payload, 0, payload.capacity()) > 0);
+            check(sequence == session.lastSequence() && verdict == session.verdict(sequence),
+                "an entry that repeats a command changes nothing");
+        }
         return session;
     }
 

@@ -37,15 +37,13 @@ class SwarmTest
      * disk for long enough; to have come past a snapshot while it is received takes entries that were on their way for
      * long; and few voters stay in doubt for as long as a change of the members waits for them. Two nodes seldom claim
      * one id for long enough, run ids and identities keep most forked logs away, and all simulated nodes are of one
-     * version. The leader drops repeated commands before it proposes them, so even 10,000 worlds may never apply an
-     * entry as a repetition.
+     * version.
      */
     private static final Set<CoverageMark> ELSEWHERE = EnumSet.of(
         CoverageMark.DETACHED_SET_ASIDE, CoverageMark.ENTRY_REPAIRED, CoverageMark.SLOW_DISK_LEADER_GIVES_WAY,
         CoverageMark.SNAPSHOT_CHUNK_LOST, CoverageMark.SNAPSHOT_TOO_OLD, CoverageMark.SNAPSHOT_NOT_NEEDED,
         CoverageMark.SNAPSHOT_LET_GO, CoverageMark.QUORUM_IN_DOUBT, CoverageMark.MEMBER_CLAIMED,
-        CoverageMark.LOG_FORKED, CoverageMark.IDENTITY_GIVEN_LATER, CoverageMark.FULL_DISK_LEADER_GIVES_WAY,
-        CoverageMark.COMMAND_COMMITTED_TWICE);
+        CoverageMark.LOG_FORKED, CoverageMark.IDENTITY_GIVEN_LATER, CoverageMark.FULL_DISK_LEADER_GIVES_WAY);
 
     private static Swarm run(final long base, final long seeds)
     {

@@ -27,6 +27,7 @@ import io.ukehi.log.StorageException;
 import io.ukehi.log.StorageFullException;
 import io.ukehi.raft.Role;
 import io.ukehi.sim.SimDisk;
+import io.ukehi.sim.Violation;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.SnapshotLoader;
@@ -40,6 +41,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
 import org.agrona.DirectBuffer;
@@ -91,7 +93,7 @@ class ReplicaSnapshotTest
     private void restart(final boolean isPowerCut)
     {
         replica.stop();
-        disk = isPowerCut ? disk.afterPowerCut(new java.util.SplittableRandom(3)) : disk.afterKill();
+        disk = isPowerCut ? disk.afterPowerCut(new SplittableRandom(3)) : disk.afterKill();
         machine = machine instanceof KvStateMachine ? new KvStateMachine() : new Unsliced();
         start();
     }
@@ -369,8 +371,8 @@ class ReplicaSnapshotTest
         lead();
     }
 
-    /** A disk with a snapshot at 200 of term 1 beside a longer log of term 2. */
-    private SimDisk twoHistories()
+    /** A disk with a snapshot at 200 of term 1 beside a log with so many commands of term 2. */
+    private SimDisk twoHistories(final int otherCount)
     {
         begin(POLICY);
         put(250);
@@ -378,18 +380,35 @@ class ReplicaSnapshotTest
         begin(SnapshotPolicy.BY_HAND);
         restart(false);
         lead();
-        put(250);
+        put(otherCount);
         return beside(first);
     }
 
-    @Test
-    void shouldReplaceALogOfAnotherHistoryThatIsLongerThanTheSnapshot()
+    /**
+     * Starts a member that was killed after a received snapshot had become durable, and before its log was replaced.
+     * This also hunts a planted fault, because few random worlds kill a member at that moment.
+     */
+    static void simulate(final long seed)
     {
-        disk = twoHistories();
+        new ReplicaSnapshotTest().startBesideAnotherHistory(new SplittableRandom(seed).nextInt(1, 400));
+    }
+
+    private void startBesideAnotherHistory(final int otherCount)
+    {
+        disk = twoHistories(otherCount);
         open();
         assertEquals(200, SnapshotStart.reconcile(store, wal));
-        assertEquals(201, wal.firstIndex());
-        assertEquals(200, wal.lastIndex());
+        if (201 != wal.firstIndex() || 200 != wal.lastIndex())
+        {
+            throw new Violation("a snapshot replaces a log of another history, which ends at " + wal.lastIndex());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {150, 250})
+    void shouldReplaceALogOfAnotherHistoryWhateverItsLength(final int otherCount)
+    {
+        startBesideAnotherHistory(otherCount);
     }
 
     private void open()
@@ -438,7 +457,7 @@ class ReplicaSnapshotTest
     @Test
     void shouldReplaceALogOfAnotherHistoryWhenASnapshotIsInstalled()
     {
-        disk = twoHistories();
+        disk = twoHistories(250);
         installNewest();
         assertEquals(201, wal.firstIndex());
         assertEquals(200, wal.lastIndex());
