@@ -2,6 +2,7 @@ package io.ukehi.internal.os;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PushbackInputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -37,7 +38,8 @@ public final class TextFile
         {
             throw new IOException(file + " is a directory: name a file");
         }
-        try (InputStream in = Files.newInputStream(file))
+        // On JDK 21, the file's own stream asks for its position in readNBytes, which fails for a pipe.
+        try (InputStream in = new PushbackInputStream(Files.newInputStream(file)))
         {
             final byte[] bytes = in.readNBytes((MAX_MIB << 20) + 1);
             if (bytes.length > MAX_MIB << 20)
