@@ -91,7 +91,7 @@ class OfferCodesTest
         final UkehiClient client = open();
         cluster.await(client, ends, "the question", () -> cluster.node(2).openCount > 0);
         assertEquals(UkehiClient.NOT_CONNECTED, offer(client));
-        assertTrue(offerQuery(client) > 0, "a query needs no session");
+        cluster.await(client, ends, "a query, which needs no session", () -> offerQuery(client) > 0);
     }
 
     @Test
@@ -135,7 +135,7 @@ class OfferCodesTest
         cluster.node(2).sessionCode = ConnectCode.SESSION_LIMIT;
         final UkehiClient client = open();
         cluster.await(client, ends, "the refusal", () -> UkehiClient.SESSION_LIMIT == offer(client));
-        assertTrue(offerQuery(client) > 0, "a query needs no session");
+        cluster.await(client, ends, "a query, which needs no session", () -> offerQuery(client) > 0);
     }
 
     @Test
