@@ -515,7 +515,7 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
             final short keysAndNames = reply.keysAndNamesRaw();
             from.keysAndNames = keysAndNames > Availability.AVAILABLE.value() ?
                 Availability.OLDER_MEMBER : Availability.get(keysAndNames);
-            clusters.onIdentity(from, reply.identity());
+            onIdentity(from, reply.identity());
             if (clusters.isOwn(from) || clusters.isSplit())
             {
                 groupCount = Math.max(groupCount, Math.clamp(reply.groupCount(), 0, GroupStreams.MAX_GROUPS));
@@ -549,11 +549,17 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
         {
             return;
         }
-        clusters.onIdentity(from, redirect.identity());
+        onIdentity(from, redirect.identity());
         if (leader.onRedirect(from, members.withId(redirect.leaderId()), redirect.term(), clock.nanoTime()))
         {
             onTermOfLeader();
         }
+    }
+
+    private void onIdentity(final Member from, final long identity)
+    {
+        clusters.onIdentity(from, identity);
+        leader.checkLeader(clock.nanoTime());
     }
 
     private void onTermOfLeader()
@@ -660,8 +666,7 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
             {
                 statuses.put(reply.nodeId(), MemberStatus.of(reply));
             }
-            clusters.onIdentity(from, reply.identity());
-            leader.check(from, clock.nanoTime());
+            onIdentity(from, reply.identity());
         }
     }
 
@@ -674,6 +679,7 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
             members.onReport(from.identity, report.index(), report.endpoints(), clock.nanoTime());
             leader.onMembers();
             clusters.compare();
+            leader.checkLeader(clock.nanoTime());
             correctIds();
         }
     }

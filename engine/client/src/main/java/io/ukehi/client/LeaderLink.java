@@ -231,7 +231,7 @@ final class LeaderLink
         {
             search(null, nowNs);
         }
-        if (from.id != from.answeredId || !check(from, nowNs))
+        if (from.id != from.answeredId || !isBelieved(from))
         {
             return false;
         }
@@ -245,18 +245,19 @@ final class LeaderLink
         return true;
     }
 
-    /**
-     * Whether the client may believe what a member says about leaders and terms. The client leaves its leader if that
-     * address now answers for another cluster.
-     */
-    boolean check(final Member from, final long nowNs)
+    /** Whether the client may believe what a member says about leaders and terms. */
+    private boolean isBelieved(final Member from)
     {
-        final boolean isBelieved = clusters.isOwn(from) && !clusters.isSplit();
-        if (!isBelieved && from == leader)
+        return clusters.isOwn(from) && !clusters.isSplit();
+    }
+
+    /** Leaves the leader if its address may belong to another cluster. An answer of any member can show that. */
+    void checkLeader(final long nowNs)
+    {
+        if (null != leader && !isBelieved(leader))
         {
             search(null, nowNs);
         }
-        return isBelieved;
     }
 
     /** Another cluster has replaced the client's own. Its terms have nothing to do with those heard before. */
@@ -291,7 +292,7 @@ final class LeaderLink
      */
     boolean onRedirect(final Member from, final Member likely, final long term, final long nowNs)
     {
-        if (!check(from, nowNs))
+        if (!isBelieved(from))
         {
             return false;
         }

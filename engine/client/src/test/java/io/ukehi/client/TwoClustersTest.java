@@ -323,17 +323,7 @@ class TwoClustersTest
     void shouldNotFollowAReportedAddressWithoutIdentityOnceAMemberHasSentOne(
         final int reusedId, final boolean isRemovalKnown)
     {
-        for (final int id : List.of(1, 2, 3))
-        {
-            cluster.node(id).follow(-1, 1);
-            cluster.node(id).identity = 3 == id ? ONE : 0;
-        }
-        final UkehiClient client = UkehiClient.open(cluster.context().endpoints(cluster.endpoint(1)));
-        cluster.clients.add(client);
-        cluster.await(client, ends, "the first answer", () -> client.core.members.all()[0].isOpen);
-        cluster.node(1).tellMembers(1, cluster.endpoint(1) + "," + cluster.endpoint(2) + "," + cluster.endpoint(3));
-        cluster.await(client, ends, "the identity",
-            () -> null != client.core.members.withId(3) && ONE == client.core.members.withId(3).identity);
+        final UkehiClient client = openWithIdentityOnlyFromMember3();
         if (isRemovalKnown)
         {
             cluster.node(1).tellMembers(2, cluster.endpoint(1) + "," + cluster.endpoint(2));
@@ -349,5 +339,74 @@ class TwoClustersTest
         cluster.node(reusedId).follow(-1, 1);
         lead(1, ONE);
         cluster.await(client, ends, "a session", () -> cluster.node(1).openCount > 0);
+    }
+
+    @Test
+    @Tag("long")
+    void shouldFollowAReportedLeaderThatIsTooOldToSendAnIdentity()
+    {
+        cluster.node(2).isOld = true;
+        final UkehiClient client = openWithIdentityOnlyFromMember3();
+
+        lead(2, 0);
+        cluster.await(client, ends, "a session", () -> cluster.node(2).openCount > 0);
+    }
+
+    @Test
+    @Tag("long")
+    void shouldFollowAReportedLeaderOfARecreatedClusterThatHasNoIdentityYet()
+    {
+        final UkehiClient client = cluster.connect(cluster.context().endpoints(cluster.endpoint(2)));
+        cluster.node(2).tellMembers(1, cluster.endpoint(1) + "," + cluster.endpoint(2) + "," + cluster.endpoint(3));
+        cluster.await(client, ends, "the members", () -> 3 == client.core.members.count());
+
+        cluster.lead(3, 1);
+        for (final FakeNode node : cluster.nodes)
+        {
+            node.identity = 0;
+        }
+        cluster.node(2).redirect();
+        cluster.await(client, ends, "a session in the new cluster",
+            () -> client.offer(buffer, 0, 8) > 0 && !cluster.node(3).commands.isEmpty());
+    }
+
+    @Test
+    @Tag("long")
+    void shouldLeaveALeaderWithoutIdentityWhenAnotherMemberSendsTheClustersIdentity()
+    {
+        for (final FakeNode node : cluster.nodes)
+        {
+            node.follow(-1, 1);
+            node.identity = 0;
+        }
+        lead(3, 0);
+        final UkehiClient client = UkehiClient.open(cluster.context().endpoints(cluster.endpoint(1)));
+        cluster.clients.add(client);
+        cluster.await(client, ends, "the first answer", () -> client.core.members.all()[0].isOpen);
+        cluster.node(1).tellMembers(1, cluster.endpoint(1) + "," + cluster.endpoint(2) + "," + cluster.endpoint(3));
+        cluster.await(client, ends, "a session", () -> client.sessionId() > 0);
+
+        cluster.node(1).identity = ONE;
+        cluster.node(1).redirect();
+        cluster.node(1).tellMembers(2, cluster.endpoint(1) + "," + cluster.endpoint(2));
+        cluster.await(client, ends, "the identity", () -> !client.core.clusters.isUnbound());
+        assertFalse(client.core.leader.isFound());
+    }
+
+    /** The client knows member 1 from its settings, and the other two from that member's list. Nobody leads. */
+    private UkehiClient openWithIdentityOnlyFromMember3()
+    {
+        for (final int id : List.of(1, 2, 3))
+        {
+            cluster.node(id).follow(-1, 1);
+            cluster.node(id).identity = 3 == id ? ONE : 0;
+        }
+        final UkehiClient client = UkehiClient.open(cluster.context().endpoints(cluster.endpoint(1)));
+        cluster.clients.add(client);
+        cluster.await(client, ends, "the first answer", () -> client.core.members.all()[0].isOpen);
+        cluster.node(1).tellMembers(1, cluster.endpoint(1) + "," + cluster.endpoint(2) + "," + cluster.endpoint(3));
+        cluster.await(client, ends, "the identity",
+            () -> null != client.core.members.withId(3) && ONE == client.core.members.withId(3).identity);
+        return client;
     }
 }
