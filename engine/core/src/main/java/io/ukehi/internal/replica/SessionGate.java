@@ -543,7 +543,7 @@ public final class SessionGate
             final boolean isPresent = clients.isPresent(session.clientId()) &&
                 (!isHoarding(session) || clients.isWaitingForOthers(session.clientId()));
             isAnyAway |= !isPresent;
-            if (isPresent && needsKeepAlive(session))
+            if (takeKeepAlive(session, isPresent))
             {
                 entry.putLong(count++ * SessionKeepAliveEntryEncoder.BLOCK_LENGTH, session.id(), LITTLE_ENDIAN);
                 if (KEEP_ALIVES_IN_ENTRY == count)
@@ -560,6 +560,16 @@ public final class SessionGate
         return proposed;
     }
 
+    /** Whether this round renews a session. */
+    private boolean takeKeepAlive(final SessionState session, final boolean isPresent)
+    {
+        // A client that was away when its renewal was due may not have time to wait for the next one.
+        final SessionProposals proposals = session.proposals(raft.term());
+        final boolean isDue = proposals.isKeepAliveOwed || needsKeepAlive(session);
+        proposals.isKeepAliveOwed = isDue && !isPresent;
+        return isDue && isPresent;
+    }
+
     /** While committing or applying waits, the log is ahead of the silence that is known here. */
     private boolean needsKeepAlive(final SessionState session)
     {
@@ -572,7 +582,7 @@ public final class SessionGate
         {
             return sessions.silenceNs(session) > intervalNs;
         }
-        // A client that was away in the last of these rounds may not have time to wait for the next.
+        // A long silence means that the last renewal may have found no room in the log.
         return 0 == (roundsBehind - 1) % Math.max(1, intervalNs / KEEP_ALIVE_INTERVAL_NS) ||
             sessions.silenceNs(session) > 2 * intervalNs;
     }

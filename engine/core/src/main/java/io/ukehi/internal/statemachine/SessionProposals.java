@@ -26,6 +26,8 @@ public final class SessionProposals
     public long confirmedTo;
     /** The number in the latest entry that this leader has written only to release replies. */
     public long releasedTo;
+    /** Whether the client was away when this leader would have renewed the session. */
+    public boolean isKeepAliveOwed;
 
     private long term;
     private long sequence;
@@ -44,6 +46,7 @@ public final class SessionProposals
             bytes = 0;
             count = 0;
             releasedTo = 0;
+            isKeepAliveOwed = false;
         }
         return this;
     }

@@ -34,7 +34,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Sessions of a cluster of one, whose leader commits what it takes in the same cycle. */
 class SessionGateTest
@@ -495,8 +495,8 @@ class SessionGateTest
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {7_600, 8_500, 9_400})
-    void shouldRenewTheSessionOfAClientThatReturnsLateWhileCommitsAreSlow(final int returnMs)
+    @CsvSource({"600, 7600", "600, 8500", "600, 9400", "6000, 7600", "6000, 8500", "6000, 9400"})
+    void shouldRenewTheSessionOfAClientThatReturnsLateWhileCommitsAreSlow(final int flushMs, final int returnMs)
     {
         limits = new SessionLimits(2, 10_000 * MS, 4, 1000, 100);
         start(log.lastIndex());
@@ -508,7 +508,7 @@ class SessionGateTest
         log.holdFlushes(true);
 
         final Queue<Long> flushEndsNs = new ArrayDeque<>();
-        for (int ms = 0; ms < 13_000; ms++)
+        for (int ms = 0; ms < 13_000 + flushMs; ms++)
         {
             if (returnMs == ms)
             {
@@ -518,7 +518,7 @@ class SessionGateTest
             cycle();
             if (log.lastIndex() > lastIndex)
             {
-                flushEndsNs.add(nowNs + 600 * MS);
+                flushEndsNs.add(nowNs + flushMs * MS);
             }
             if (flushEndsNs.remove(nowNs))
             {
