@@ -25,6 +25,10 @@ class DriverDies
                 longestNs = Math.max(longestNs, System.nanoTime() - putNs);
                 Thread.sleep(10);
             }
+            if (longestNs < TimeUnit.SECONDS.toNanos(5))
+            {
+                throw new IllegalStateException("no write had to wait, so the member was never away");
+            }
             System.out.println(
                 "a write took " + TimeUnit.NANOSECONDS.toSeconds(longestNs) + " s, until the member was back");
         }

@@ -9,6 +9,7 @@ await_leader "$(clients 1 2 3)"
 rate=$("$tree/ukehi" load --store --outstanding 4096 --warm-up "${DURATION:-40}" --duration 5 --output json 2> load.txt |
     sed -n 's/.*"perSecond":\([0-9]*\).*/\1/p')
 for id in 1 2 3; do stop $id; done
+[ "${rate:-0}" -gt 0 ] || { bad "the load has failed: $(cat load.txt)"; exit; }
 echo "the cluster applies $rate commands a second"
 
 last=$(ukehi archive archive --quick --output json | sed 's/.*"lastIndex":\([0-9]*\).*/\1/')

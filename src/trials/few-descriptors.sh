@@ -4,7 +4,7 @@
 export UKEHI_SEGMENT_LENGTH=4m
 start 1 "$(members 1)" sh -c 'ulimit -n 100 && exec "$@"' sh
 await_leader "$(clients 1)"
-java 60 ManyClients.java "$(clients 1)" 100 > clients.txt 2>&1
+java 60 ManyClients.java "$(clients 1)" 100 > clients.txt 2>&1 || bad "the clients have failed: $(tail -n 3 clients.txt)"
 if kill -0 "${pids[1]}" 2> /dev/null; then
     good "the member lives; $(tail -n 1 clients.txt)"
 else

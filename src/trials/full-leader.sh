@@ -13,6 +13,7 @@ for id in 1 2; do start $id "$(members 1 2 3)"; done
 await_leader "$all"
 ukehi transfer 1 -e "$all" > transfer.txt 2>&1
 java 60 FillDisk.java "$all" > fill.txt 2>&1
+grep -q '^[1-9][0-9]* values are stored' fill.txt || { bad "the disks are not full: $(tail -n 3 fill.txt)"; exit; }
 sleep 2
 stop 1 -KILL
 await_leader "$(clients 2)"

@@ -8,8 +8,8 @@ stop 1
 : > 1.log
 UKEHI_JAVA_OPTS=-XX:MaxDirectMemorySize=200m start 1 "$(members 1)"
 await_leader "$(clients 1)"
-if grep -qi memory 1.log; then
-    good "$(grep -i -m 1 memory 1.log)"
+if await 10 grep -q 'of state, and its group may hold' 1.log; then
+    good "$(grep -m 1 'of state, and its group may hold' 1.log)"
 else
     bad "the member says nothing of its memory"
 fi

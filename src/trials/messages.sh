@@ -10,8 +10,7 @@ ukehi get nothing > /dev/null 2>&1
 missing=$?
 for id in 1 2 3; do if ukehi status | grep -q "^ *$id *leader"; then leader=$id; fi; done
 for id in 1 2 3; do [ $id = "$leader" ] || stop $id; done
-ukehi put a 1 --timeout 5 > put.txt 2>&1
-if grep -q 'answered OK' put.txt || grep -q Exception put.txt; then
+if ukehi put a 1 --timeout 5 > put.txt 2>&1 || grep -q 'answered OK' put.txt || grep -q Exception put.txt; then
     bad "put without a majority: $(tail -n 2 put.txt)"
 else
     good "put without a majority: $(head -n 1 put.txt)"

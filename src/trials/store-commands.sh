@@ -10,7 +10,7 @@ ukehi put a 1 > /dev/null
 before=$(last_index)
 ukehi get a > /dev/null
 after=$(last_index)
-if [ "$before" = "$after" ]; then
+if [ -n "$before" ] && [ "$before" = "$after" ]; then
     good "a get leaves nothing in the log"
 else
     bad "a get has put $((after - before)) entries into the log"
@@ -30,7 +30,9 @@ else
 fi
 
 ukehi lock nightly -- sh -c '"$0" put nightly 1 > put.txt 2>&1; echo $? > code.txt' "$tree/ukehi" > /dev/null 2>&1
-if [ "$(cat code.txt)" = 0 ]; then
+if [ ! -s code.txt ]; then
+    bad "lock has not run its command"
+elif [ "$(cat code.txt)" = 0 ]; then
     bad "put destroys a lock that somebody holds"
 else
     good "put: $(tail -n 1 put.txt)"

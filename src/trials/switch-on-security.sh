@@ -76,4 +76,5 @@ UKEHI_CLIENT_SECURITY_DIR=pki/grafana ukehi get key1 || bad "the role read canno
 UKEHI_CLIENT_SECURITY_DIR=pki/ops ukehi status || bad "there is no status"
 stop 3
 UKEHI_MEMBER_ID=3 UKEHI_MEMBERS=$members UKEHI_DATA_DIR=$work/3 UKEHI_SECURITY_DIR=pki/host3 \
-    ip netns exec host3 "$tree/ukehi" doctor | grep 'security\|TCP' || bad "doctor says nothing about security"
+    ip netns exec host3 "$tree/ukehi" doctor | grep -E '^(ok|warning) +security: ' | grep -v 'security: off' ||
+    bad "doctor says nothing about security"

@@ -7,9 +7,10 @@ await_leader "$(clients 1 2 3)"
 stop 2
 both=$(clients 1 3)
 await_leader "$both"
-ukehi transfer 1 -e "$both" > transfer.txt 2>&1
+ukehi transfer 1 -e "$both" > transfer.txt 2>&1 || bad "$(cat transfer.txt)"
 java 30 Writes.java "$both" 1 1000000 > put.txt 2>&1
-ukehi transfer 3 -e "$both" > transfer.txt 2>&1
+grep -q ' of 1 values' put.txt || bad "the long command was not tried: $(tail -n 3 put.txt)"
+ukehi transfer 3 -e "$both" > transfer.txt 2>&1 || bad "$(cat transfer.txt)"
 ukehi put short 1 -e "$both" > /dev/null
 start 2 "$(members 1 2 3)"
 has_short() { [ "$(ukehi get short --consistency stale -e "$(clients 2)" --timeout 3 2> /dev/null)" = 1 ]; }
