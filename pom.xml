@@ -135,7 +135,7 @@
                             <arg>-Xlint:all,-processing,-serial</arg><arg>-Werror</arg>
                             <!-- The Javadoc has only the API, so javac checks the comments of the internal classes. -->
                             <arg>-Xdoclint:all/protected,-missing</arg><arg>-Xdoclint/package:-io.ukehi.codecs.*</arg>
-                            <!-- A forked javac ends before the JVM's second compiler has paid for itself, and begins with 8 MB. -->
+                            <!-- A forked javac ends before the JVM's second compiler has paid for itself. Its first heap is only 8 MB. -->
                             <arg>-J-XX:TieredStopAtLevel=1</arg><arg>-J-Xms256m</arg>
                         </compilerArgs>
                     </configuration>

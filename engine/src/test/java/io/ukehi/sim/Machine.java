@@ -64,6 +64,7 @@ final class Machine
     /** When it ended last. */
     long endNs;
     private final Map<Integer, Integer> heardFrom = new HashMap<>();
+    private long runId;
     private MemberDirectory directory;
     private SegmentedLog wal;
     private Replica replica;
@@ -125,7 +126,8 @@ final class Machine
         config.electionTimeoutMaxNs = ELECTION_MAX_NS;
         config.heartbeatIntervalNs = ELECTION_MIN_NS / 5;
         config.randomSeed = random.nextLong();
-        config.runId = random.nextLong() | 1;
+        runId = random.nextLong() | 1;
+        config.runId = runId;
         config.logId = directory.logId();
         config.newIdentity = random.nextLong() | 1;
         config.bootstrapTimeoutNs = BOOTSTRAP_NS;
@@ -244,6 +246,12 @@ final class Machine
     {
         return isUp() && 0 == replica.raft().doubtfulTo() && !replica.raft().isReplaced() &&
             !replica.raft().isAwaitingVoters();
+    }
+
+    /** Whether this member has stored the present run of another one. */
+    boolean hasAccepted(final Machine other)
+    {
+        return directory.cluster().runIdOf(other.memberId) == other.runId;
     }
 
     long runNumberOf(final int id)

@@ -200,8 +200,7 @@ final class MixUps
             unnoticed = null;
             return;
         }
-        Violation.check(copy.runNumber() == unnoticed.runIds + 1 || machines.stream().noneMatch(
-            other -> other != copy && other.runNumberOf(copy.memberId) == copy.runNumber()),
+        Violation.check(machines.stream().noneMatch(other -> other != copy && other.hasAccepted(copy)),
             "an older copy is in doubt before a member accepts it", copy.address, copy.runNumber());
     }
 

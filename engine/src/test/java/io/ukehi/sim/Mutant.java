@@ -29,7 +29,7 @@ record Mutant(String rule, int row, String file, List<Edit> edits, String test)
         this(rule, row, file, edits, null);
     }
 
-    /** This fault, in code that the swarm's key-value store does not use. */
+    /** This fault, hunted by a test's own simulation because the swarm reaches it seldom or never. */
     Mutant huntedBy(final String testClass)
     {
         return new Mutant(rule, row, file, edits, testClass);

@@ -446,6 +446,8 @@ final class MutantCatalogue
     {
         add(40, "an older copy of a directory goes on as if it were none", "internal/consensus/RunIds",
             "if (!isOnDirectory(known, introduction.knownRunNumber) && copies.onOlderCopy())", "if (false)");
+        add(40, "a member accepts any new run of another member", "internal/consensus/RunIds",
+            "return 0 == peer.runId || (peer.isOtherSettled && !state.isPresent(peer));", "return true;");
         add(40, "a new cluster does not wait for silent members", "internal/consensus/Bootstrap",
             "return state.nowNs() - startNs < state.config.bootstrapTimeoutNs;", "return false;");
         add(40, "a new member forgets that there is a cluster", "internal/consensus/Bootstrap",

@@ -49,8 +49,11 @@ final class MutantHunt
 
     /** From one first seed to the next. */
     private static final long STRIDE = 100_000;
-    /** Measured in CPU time, which passes if a mutant loops for ever, but not while the process is not running. */
-    private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(20);
+    /**
+     * Measured in CPU time, which passes if a mutant loops for ever, but not while the process is not running. A slow
+     * machine needs about 40 minutes for 5,000 seeds.
+     */
+    private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(90);
     private static final OperatingSystemMXBean PROCESS =
         (OperatingSystemMXBean)ManagementFactory.getOperatingSystemMXBean();
 
@@ -71,7 +74,7 @@ final class MutantHunt
         String violation = null;
         for (int i = 0; i < bases.length; i++)
         {
-            final Object swarm = hunt(swarmClass, mutant.test(), bases[i], seeds, events);
+            final Object swarm = hunt(swarmClass, mutant, bases[i], seeds, events);
             final String found = (String)swarmClass.getMethod("violation").invoke(swarm);
             needed[i] = null == found ? 0 : (long)swarmClass.getMethod("seedsNeeded").invoke(swarm);
             violation = null == found ? violation : found;
@@ -80,11 +83,12 @@ final class MutantHunt
     }
 
     private static Object hunt(
-        final Class<?> swarmClass, final String test, final long base, final long seeds, final long events)
+        final Class<?> swarmClass, final Mutant mutant, final long base, final long seeds, final long events)
         throws Exception
     {
         final Constructor<?> constructor = swarmClass.getConstructor(long.class, long.class, long.class);
         final Object swarm = constructor.newInstance(base, seeds, events);
+        final String test = mutant.test();
         if (null != test)
         {
             final Method simulate =
@@ -111,7 +115,7 @@ final class MutantHunt
                 // Looks at the time that was used.
             }
         }
-        throw new TimeoutException("no answer from base " + base);
+        throw new TimeoutException("the hunt for \"" + mutant.rule() + "\" from seed " + base + " does not end");
     }
 
     private static LongConsumer asSimulation(final Method simulate) throws IllegalAccessException

@@ -15,7 +15,7 @@ final class SubscriberMutants
             new Mutant("a subscriber of the log gets what is not applied", 64,
                 "internal/replica/LogSource",
                 "final long applied = replica.decidedIndex();", "final long applied = log.lastIndex();"),
-            new Mutant("a subscriber of the log gets a command twice that was committed twice", 64,
+            new Mutant("a subscriber of the log gets a command that was skipped", 64,
                 "internal/replica/LogSource",
                 "if (unapplied.contains(run.index()) ||", "if ("),
             new Mutant("a subscriber of the log misses an entry between two messages", 64,

@@ -385,8 +385,9 @@ class ReplicaSnapshotTest
     }
 
     /**
-     * Starts a member that was killed after a received snapshot had become durable, and before its log was replaced.
-     * This also hunts a planted fault, because few random worlds kill a member at that moment.
+     * Reconciles a snapshot with a log of another history, as a member does that was killed after a received snapshot
+     * had become durable, and before its log was replaced. This also hunts a planted fault, because few random worlds
+     * kill a member at that moment.
      */
     static void simulate(final long seed)
     {
