@@ -559,7 +559,17 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
     private void onIdentity(final Member from, final long identity)
     {
         clusters.onIdentity(from, identity);
-        leader.checkLeader(clock.nanoTime());
+        checkLeader();
+    }
+
+    /** Leaves a leader that may belong to another cluster. Queries end, because its answers would be dropped. */
+    private void checkLeader()
+    {
+        if (leader.isSuspect())
+        {
+            leader.search(null, clock.nanoTime());
+            queries.abandon();
+        }
     }
 
     private void onTermOfLeader()
@@ -679,7 +689,7 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
             members.onReport(from.identity, report.index(), report.endpoints(), clock.nanoTime());
             leader.onMembers();
             clusters.compare();
-            leader.checkLeader(clock.nanoTime());
+            checkLeader();
             correctIds();
         }
     }

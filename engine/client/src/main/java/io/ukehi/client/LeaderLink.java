@@ -251,13 +251,10 @@ final class LeaderLink
         return clusters.isOwn(from) && !clusters.isSplit();
     }
 
-    /** Leaves the leader if its address may belong to another cluster. An answer of any member can show that. */
-    void checkLeader(final long nowNs)
+    /** Whether the leader's address may belong to another cluster. An answer of any member can show that. */
+    boolean isSuspect()
     {
-        if (null != leader && !isBelieved(leader))
-        {
-            search(null, nowNs);
-        }
+        return null != leader && !isBelieved(leader);
     }
 
     /** Another cluster has replaced the client's own. Its terms have nothing to do with those heard before. */

@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.raft.ReadConsistency;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.agrona.CloseHelper;
@@ -385,12 +387,22 @@ class TwoClustersTest
         cluster.await(client, ends, "the first answer", () -> client.core.members.all()[0].isOpen);
         cluster.node(1).tellMembers(1, cluster.endpoint(1) + "," + cluster.endpoint(2) + "," + cluster.endpoint(3));
         cluster.await(client, ends, "a session", () -> client.sessionId() > 0);
+        cluster.node(3).queryHandler = (node, id, bytes, offset, length) ->
+        {
+        };
+        cluster.await(client, ends, "a query",
+            () -> client.offerQuery(ReadConsistency.LINEARIZABLE, UkehiClient.ANY_MEMBER, buffer, 0, 8) > 0);
 
         cluster.node(1).identity = ONE;
         cluster.node(1).redirect();
         cluster.node(1).tellMembers(2, cluster.endpoint(1) + "," + cluster.endpoint(2));
-        cluster.await(client, ends, "the identity", () -> !client.core.clusters.isUnbound());
+        final List<QueryCode> codes = new ArrayList<>();
+        while (client.core.clusters.isUnbound() && !Thread.currentThread().isInterrupted())
+        {
+            cluster.idle(client.poll(ends, (id, code, member, index, bytes, offset, length) -> codes.add(code)));
+        }
         assertFalse(client.core.leader.isFound());
+        assertEquals(List.of(QueryCode.NULL_VAL), codes, "the client would drop the answer, so the query ends at once");
     }
 
     /** The client knows member 1 from its settings, and the other two from that member's list. Nobody leads. */
