@@ -56,7 +56,12 @@ restart_each
 before=$(named_sessions)
 end_load secure
 begin_load named 20000
-if [ "$before" = 0 ] && [ "$(named_sessions)" = 1 ]; then good "only the last session has a name"; else bad names; fi
+has_named_session() { [ "$(named_sessions)" = 1 ]; }
+if [ "$before" = 0 ] && await 20 has_named_session; then
+    good "only the last session has a name"
+else
+    bad "$before sessions had a name before the last client came, and $(named_sessions) have one now"
+fi
 
 before=$(last_term)
 ukehi certificates pki "${names[@]}" > /dev/null

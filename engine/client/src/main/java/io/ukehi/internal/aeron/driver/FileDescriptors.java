@@ -83,8 +83,9 @@ public final class FileDescriptors
         if (limit < settings.sessionLimit())
         {
             errors.onError(new IllegalStateException("the process of member " + settings.memberId() +
-                " may have " + most + " files and sockets open, and takes " + limit + " clients instead of " +
-                settings.sessionLimit() + ". Raise the limit (ulimit -n, or LimitNOFILE of systemd)"));
+                " may have " + most + " files and sockets open, and takes at most " + limit +
+                " clients instead of " + settings.sessionLimit() + (1 == limit ? ", and perhaps none" : "") +
+                ". Raise the limit (ulimit -n, or LimitNOFILE of systemd)"));
         }
         return limit;
     }
