@@ -28,7 +28,7 @@ refused()
     fi
 }
 are_quiet() { [ "$(ukehi status | grep -cE 'takes plain datagrams: .*none for [1-9][0-9]+ s')" = 3 ]; }
-named_sessions() { ukehi wal dump "$work/3" | grep -c 'type 10'; }
+has_one_named_session() { [ "$(ukehi wal dump "$work/3" | grep -c 'type 10')" = 1 ]; }
 
 # Copies files of another CA to all, and gives them time to read those: take FILE...
 take()
@@ -50,18 +50,16 @@ restart_each UKEHI_SECURITY_PLAIN=true
 export UKEHI_CLIENT_SECURITY_DIR=$work/pki/shop
 ukehi status | grep -m 1 'the last from 10.77.0.9' || bad "the status does not name the plain client"
 begin_load secure 5000
+if await 20 has_one_named_session; then
+    good "only the secure client's session has a name"
+else
+    bad "the log does not have exactly one session with a name"
+fi
 end_load plain
 await 40 are_quiet || bad "members still get plain datagrams: $(ukehi status)"
 restart_each
-before=$(named_sessions)
 end_load secure
-begin_load named 20000
-has_named_session() { [ "$(named_sessions)" = 1 ]; }
-if [ "$before" = 0 ] && await 20 has_named_session; then
-    good "only the last session has a name"
-else
-    bad "$before sessions had a name before the last client came, and $(named_sessions) have one now"
-fi
+begin_load last 20000
 
 before=$(last_term)
 ukehi certificates pki "${names[@]}" > /dev/null
@@ -70,7 +68,7 @@ for file in pki/*/ca.crt; do cat next/ca.crt >> "$file"; done
 sleep 4
 take tls.crt tls.key
 take ca.crt
-end_load named
+end_load last
 no_election "$before"
 
 unset UKEHI_CLIENT_SECURITY_DIR
