@@ -148,8 +148,8 @@ class OfferCodesTest
         assertEquals(UkehiClient.MESSAGE_TOO_LARGE, client.offer(buffer, 0, buffer.capacity()));
         assertEquals(UkehiClient.MESSAGE_TOO_LARGE,
             client.offerQuery(ReadConsistency.LINEARIZABLE, UkehiClient.ANY_MEMBER, buffer, 0, buffer.capacity()));
-        assertTrue(offer(client) > 0);
-        assertTrue(offer(client) > 0);
+        cluster.await(client, ends, "the first command", () -> offer(client) > 0);
+        cluster.await(client, ends, "the second command", () -> offer(client) > 0);
         assertEquals(UkehiClient.BACK_PRESSURED, offer(client));
         assertEquals(UkehiClient.MESSAGE_TOO_LARGE, client.offer(buffer, 0, buffer.capacity()));
         assertEquals(2, client.outstandingCount());
