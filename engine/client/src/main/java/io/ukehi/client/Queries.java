@@ -163,11 +163,12 @@ final class Queries
         return workCount;
     }
 
-    /** Ends all queries, because their answers cannot come any more. */
+    /** Ends all queries, because their answers cannot come any more. Those that a listener offers meanwhile stay. */
     int abandon()
     {
+        final int count = outstanding.size();
         int workCount = 0;
-        for (long id; OutstandingQueries.NONE != (id = outstanding.removeOldest()); workCount++)
+        for (long id; workCount < count && OutstandingQueries.NONE != (id = outstanding.removeOldest()); workCount++)
         {
             listeners.onUnanswered(id);
         }

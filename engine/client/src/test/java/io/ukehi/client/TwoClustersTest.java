@@ -376,6 +376,53 @@ class TwoClustersTest
     @Tag("long")
     void shouldLeaveALeaderWithoutIdentityWhenAnotherMemberSendsTheClustersIdentity()
     {
+        final UkehiClient client = openWithAQueryAtAReportedLeader();
+
+        cluster.node(1).identity = ONE;
+        cluster.node(1).redirect();
+        cluster.node(1).tellMembers(2, cluster.endpoint(1) + "," + cluster.endpoint(2));
+        final List<QueryCode> codes = new ArrayList<>();
+        while (client.core.clusters.isUnbound() && !Thread.currentThread().isInterrupted())
+        {
+            cluster.idle(client.poll(ends, (id, code, member, index, bytes, offset, length) -> codes.add(code)));
+        }
+        assertFalse(client.core.leader.isFound());
+        assertEquals(List.of(QueryCode.NULL_VAL), codes, "the client would drop the answer, so the query ends at once");
+    }
+
+    @Test
+    @Tag("long")
+    void shouldNotEndAQueryThatAListenerRepeatsWhileTheClientLeavesItsLeader()
+    {
+        final UkehiClient client = openWithAQueryAtAReportedLeader();
+        cluster.await(client, ends, "room at member 1",
+            () -> client.offerQuery(ReadConsistency.ANY_AGE, 1, buffer, 0, 8) > 0);
+        cluster.node(3).identity = OTHER;
+        cluster.node(3).redirect();
+
+        final long[] repeatedId = {0};
+        final List<QueryCode> codes = new ArrayList<>();
+        final QueryListener listener = (id, code, member, index, bytes, offset, length) ->
+        {
+            if (id == repeatedId[0])
+            {
+                codes.add(code);
+            }
+            else if (QueryCode.NULL_VAL == code && 0 == repeatedId[0])
+            {
+                repeatedId[0] = client.offerQuery(ReadConsistency.ANY_AGE, 1, buffer, 0, 8);
+            }
+        };
+        while (codes.isEmpty() && repeatedId[0] >= 0 && !Thread.currentThread().isInterrupted())
+        {
+            cluster.idle(client.poll(ends, listener));
+        }
+        assertEquals(List.of(QueryCode.ANSWERED), codes);
+    }
+
+    /** No member has an identity. Member 3 leads, is known only from the list of member 1, and answers no query. */
+    private UkehiClient openWithAQueryAtAReportedLeader()
+    {
         for (final FakeNode node : cluster.nodes)
         {
             node.follow(-1, 1);
@@ -392,17 +439,7 @@ class TwoClustersTest
         };
         cluster.await(client, ends, "a query",
             () -> client.offerQuery(ReadConsistency.LINEARIZABLE, UkehiClient.ANY_MEMBER, buffer, 0, 8) > 0);
-
-        cluster.node(1).identity = ONE;
-        cluster.node(1).redirect();
-        cluster.node(1).tellMembers(2, cluster.endpoint(1) + "," + cluster.endpoint(2));
-        final List<QueryCode> codes = new ArrayList<>();
-        while (client.core.clusters.isUnbound() && !Thread.currentThread().isInterrupted())
-        {
-            cluster.idle(client.poll(ends, (id, code, member, index, bytes, offset, length) -> codes.add(code)));
-        }
-        assertFalse(client.core.leader.isFound());
-        assertEquals(List.of(QueryCode.NULL_VAL), codes, "the client would drop the answer, so the query ends at once");
+        return client;
     }
 
     /** The client knows member 1 from its settings, and the other two from that member's list. Nobody leads. */

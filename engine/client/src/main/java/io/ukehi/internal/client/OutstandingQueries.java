@@ -30,7 +30,7 @@ public final class OutstandingQueries
         deadlinesNs = new Long2LongHashMap(Math.max(8, capacity * 2), 0.65f, MISSING);
     }
 
-    int size()
+    public int size()
     {
         return deadlinesNs.size();
     }
