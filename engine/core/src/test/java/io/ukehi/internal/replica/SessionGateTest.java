@@ -29,12 +29,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.IntConsumer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sessions of a cluster of one, whose leader commits what it takes in the same cycle. */
 class SessionGateTest
@@ -498,23 +500,62 @@ class SessionGateTest
     @CsvSource({"600, 7600", "600, 8500", "600, 9400", "6000, 7600", "6000, 8500", "6000, 9400"})
     void shouldRenewTheSessionOfAClientThatReturnsLateWhileCommitsAreSlow(final int flushMs, final int returnMs)
     {
-        limits = new SessionLimits(2, 10_000 * MS, 4, 1000, 100);
-        start(log.lastIndex());
-        awaitLeadership();
+        leadWithLongTimeout();
         final long session = open(ALICE);
         // A client that stays away makes the leader write an entry in each round.
         open(BOB);
         present.clear();
-        log.holdFlushes(true);
 
-        final Queue<Long> flushEndsNs = new ArrayDeque<>();
-        for (int ms = 0; ms < 13_000 + flushMs; ms++)
+        passWithSlowFlushes(13_000 + flushMs, flushMs, ms ->
         {
             if (returnMs == ms)
             {
                 present.add(ALICE);
             }
+        });
+        assertNotNull(replica.sessions().get(session));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {8_000, 8_500, 9_000})
+    void shouldRepeatARenewalThatFoundNoRoomWhileCommitsAreSlow(final int crowdedMs)
+    {
+        leadWithLongTimeout();
+        final long alice = open(ALICE);
+        final long bob = open(BOB);
+
+        // Commands let the cluster's time pass, and keep commits behind. At first they take all room in the log.
+        passWithSlowFlushes(13_000, 600, ms ->
+        {
+            log.ampleRoom();
+            if (0 == ms % 300)
+            {
+                final long sequence = ms / 300 + 1;
+                assertTrue(propose(BOB, bob, sequence, Math.max(1, sequence - 3), 2) > 0);
+            }
+            if (ms < crowdedMs)
+            {
+                log.room(0);
+            }
+        });
+        assertNotNull(replica.sessions().get(alice));
+    }
+
+    private void leadWithLongTimeout()
+    {
+        limits = new SessionLimits(2, 10_000 * MS, 4, 1000, 100);
+        start(log.lastIndex());
+        awaitLeadership();
+    }
+
+    private void passWithSlowFlushes(final int totalMs, final int flushMs, final IntConsumer beforeCycle)
+    {
+        log.holdFlushes(true);
+        final Queue<Long> flushEndsNs = new ArrayDeque<>();
+        for (int ms = 0; ms < totalMs; ms++)
+        {
             final long lastIndex = log.lastIndex();
+            beforeCycle.accept(ms);
             cycle();
             if (log.lastIndex() > lastIndex)
             {
@@ -525,6 +566,5 @@ class SessionGateTest
                 assertTrue(log.completeOldestFlush());
             }
         }
-        assertNotNull(replica.sessions().get(session));
     }
 }
