@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.internal.settings.SettingList;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -33,7 +34,7 @@ class MutantTest
         final List<Mutant> mutants = new ArrayList<>(MutantCatalogue.all());
         if (WHICH.matches("\\d+"))
         {
-            Collections.shuffle(mutants, new Random(Long.getLong(SwarmTest.FURTHER_SEED, BASE)));
+            Collections.shuffle(mutants, new Random(Long.getLong(SettingList.FURTHER_SEED_PROP_NAME, BASE)));
             mutants.subList(Integer.parseInt(WHICH), mutants.size()).clear();
         }
         else if (!"all".equals(WHICH))

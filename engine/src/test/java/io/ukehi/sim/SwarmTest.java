@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.internal.assertion.CoverageMark;
+import io.ukehi.internal.settings.SettingList;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -22,8 +23,6 @@ import org.junit.jupiter.api.TestMethodOrder;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SwarmTest
 {
-    static final String FURTHER_SEED = "ukehi.sim.further.seed";
-
     private static final long BASE = Long.getLong("ukehi.sim.seed", 1);
     private static final long SEEDS = Long.getLong("ukehi.sim.seeds", 1_000);
     private static final long EVENTS = Long.getLong("ukehi.sim.events", 20_000);
@@ -75,7 +74,7 @@ class SwarmTest
     void shouldViolateNoRuleWithFurtherSeeds()
     {
         final long beginNs = System.nanoTime();
-        final Swarm swarm = run(Long.getLong(FURTHER_SEED, BASE + MAX_FIXED_SEEDS), SEEDS);
+        final Swarm swarm = run(Long.getLong(SettingList.FURTHER_SEED_PROP_NAME, BASE + MAX_FIXED_SEEDS), SEEDS);
         System.out.printf("%,.0f events a second%n%s", swarm.events() * 1e9 / (System.nanoTime() - beginNs), swarm);
         assertTrue(swarm.undecided() <= SEEDS / 50, "histories too tangled to be judged: " + swarm.undecided());
     }

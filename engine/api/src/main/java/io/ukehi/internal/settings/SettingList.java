@@ -34,13 +34,16 @@ public final class SettingList implements Iterable<Setting<?>>
     /** Where the benchmark of the log has its files. */
     public static final String BENCHMARK_DIR_PROP_NAME = "ukehi.benchmark.dir";
 
+    /** The seed that CI derives from the commit, and passes to all long tests. */
+    public static final String FURTHER_SEED_PROP_NAME = "ukehi.sim.further.seed";
+
     /** Follows an unknown name in a message. */
     static final String UNKNOWN = ": there is no such setting";
 
     /** Properties of Ukehi's own tools, measurements and tests. They have an effect, but are no settings. */
     private static final Set<String> SWITCHES = Set.of(
         "ukehi.config", "ukehi.stages", "ukehi.coverage.marks", "ukehi.key.renewal.ms", BENCH_DEFAULTS_PROP_NAME,
-        BENCHMARK_DIR_PROP_NAME);
+        BENCHMARK_DIR_PROP_NAME, FURTHER_SEED_PROP_NAME);
 
     /** Variables of the launcher, those that commands give to their children, and those of a Kubernetes service. */
     private static final String OTHER_VARIABLES = "UKEHI_(JAVA_OPTS|CLASSPATH|NO_BUILD|CONFIG|TOKEN|SNAPSHOT|LOCK_.*|" +
