@@ -13,7 +13,8 @@ public interface QueryListener
      *
      * @param correlationId the id that {@link UkehiClient#offerQuery} returned.
      * @param code          how the query ended; {@link QueryCode#NULL_VAL} if no member answered within the message
-     *                      timeout. A query never changes the state, so it may be sent again after any code.
+     *                      timeout, or if the client was closed or has lost its session, connection or cluster.
+     *                      A query never changes the state, so it may be sent again after any code.
      * @param memberId      the member that answered; 0 if none did.
      * @param index         the index of the last log entry that this member had applied; 0 unless the query was
      *                      answered.
