@@ -5,7 +5,7 @@
 #   LOGS=1    prints the end of what the members said
 set -u
 arguments=("$@")
-last_release=64fb968a
+last_release=7c5bded2
 [ -z "${OLD:-}" ] || OLD=$(cd "$OLD" && pwd) || exit 2
 trials=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 tree=$(cd "${CHECKOUT:-$trials/../..}" && pwd) || exit 2
