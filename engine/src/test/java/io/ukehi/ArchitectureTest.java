@@ -38,7 +38,6 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.agrona.ErrorHandler;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -48,7 +47,6 @@ import org.junit.jupiter.params.provider.FieldSource;
  * The packages of the engine: which may use which, and which may use threads, files and sockets. A package that is not
  * in the table is an error, so that each new one is added here first.
  */
-@Tag("long")
 class ArchitectureTest
 {
     private static final String BASE = "io.ukehi";

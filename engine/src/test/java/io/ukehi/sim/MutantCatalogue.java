@@ -51,7 +51,7 @@ final class MutantCatalogue
     {
     }
 
-    /** Those that 5,000 seeds are sure to find. */
+    /** Those that 2,000 seeds are sure to find. */
     static List<Mutant> all()
     {
         return MUTANTS;

@@ -26,7 +26,12 @@ final class MutantHunt
     {
         boolean isFound()
         {
-            return Arrays.stream(seeds).allMatch(needed -> needed > 0);
+            return isFoundWithin(Long.MAX_VALUE);
+        }
+
+        boolean isFoundWithin(final long most)
+        {
+            return Arrays.stream(seeds).allMatch(needed -> needed > 0 && needed <= most);
         }
 
         /** A row of a table: rule, its number, seeds needed (median and most), and the violation. */
@@ -51,9 +56,9 @@ final class MutantHunt
     private static final long STRIDE = 100_000;
     /**
      * Measured in CPU time, which passes if a mutant loops for ever, but not while the process is not running. A slow
-     * machine needs about 40 minutes for 5,000 seeds.
+     * machine needs about 30 minutes of it for 2,000 seeds.
      */
-    private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(90);
+    private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(40);
     private static final OperatingSystemMXBean PROCESS =
         (OperatingSystemMXBean)ManagementFactory.getOperatingSystemMXBean();
 

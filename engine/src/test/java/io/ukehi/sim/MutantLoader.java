@@ -37,9 +37,13 @@ final class MutantLoader extends ClassLoader
     MutantLoader(final Mutant mutant) throws IOException
     {
         super(MutantLoader.class.getClassLoader());
-        final Path path = SOURCES.stream().filter(file -> file.endsWith("io/ukehi/" + mutant.file() + ".java"))
+        compile(mutant, mutant.applyTo(Files.readString(sourceOf(mutant))));
+    }
+
+    static Path sourceOf(final Mutant mutant)
+    {
+        return SOURCES.stream().filter(file -> file.endsWith("io/ukehi/" + mutant.file() + ".java"))
             .findFirst().orElseThrow(() -> new IllegalStateException("there is no class " + mutant.file()));
-        compile(mutant, mutant.applyTo(Files.readString(path)));
     }
 
     private void compile(final Mutant mutant, final String source)

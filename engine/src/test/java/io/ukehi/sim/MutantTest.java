@@ -4,8 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Repository;
 import io.ukehi.internal.settings.SettingList;
-import java.nio.file.NoSuchFileException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -18,13 +21,18 @@ import org.junit.jupiter.api.Test;
  * these faults, which {@code ukehi.sim.further.seed} chooses. {@code -Dukehi.sim.mutants=all} hunts all of them, a part
  * of a rule's name those that have it, and {@code #12} those of a row. {@code -Dukehi.sim.bases=5} hunts from so many
  * first seeds. The test prints a table: rule, row of {@code rules.md}, seeds needed (median and most), and violation.
+ * <p>
+ * Faults that are chosen at random must not make CI slow. So the run ends after a fault that was rare, and no hash
+ * costs more than {@link #RARE_SEEDS} and {@link #MAX_SEEDS} together. A list of the rare faults would bound that
+ * further, but each change of the simulator's random draws would outdate it, and CI would then fail by chance.
  */
 class MutantTest
 {
     private static final long BASE = Long.getLong("ukehi.sim.seed", 1);
     private static final String WHICH = System.getProperty("ukehi.sim.mutants", "2");
     private static final int BASES = Integer.getInteger("ukehi.sim.bases", 1);
-    private static final long MAX_SEEDS = 5_000;
+    private static final long MAX_SEEDS = 2_000;
+    private static final long RARE_SEEDS = 100;
     private static final long EVENTS = 20_000;
 
     @Tag("long")
@@ -32,7 +40,8 @@ class MutantTest
     void shouldNoticeARuleThatIsBroken() throws Exception
     {
         final List<Mutant> mutants = new ArrayList<>(MutantCatalogue.all());
-        if (WHICH.matches("\\d+"))
+        final boolean isRandom = WHICH.matches("\\d+");
+        if (isRandom)
         {
             Collections.shuffle(mutants, new Random(Long.getLong(SettingList.FURTHER_SEED_PROP_NAME, BASE)));
             mutants.subList(Integer.parseInt(WHICH), mutants.size()).clear();
@@ -52,28 +61,65 @@ class MutantTest
             {
                 unnoticed.add(mutant);
             }
+            if (isRandom && !result.isFoundWithin(RARE_SEEDS))
+            {
+                break;
+            }
         }
         assertEquals(List.of(), unnoticed);
     }
 
-    /** All of them, all the time: a source that was changed must not leave a mutant behind that is none. */
+    /**
+     * A source that was changed must not leave a mutant behind that is none. The hunt before a release compiles all
+     * mutants, so this test compiles only those whose source or catalogue has changed since the last release.
+     */
     @Tag("long")
     @Test
     void shouldFitTheSourcesItChanges() throws Exception
     {
+        final List<Path> changed = changedSinceLastRelease();
+        final StringBuilder catalogues = new StringBuilder();
+        for (final Path file : changed)
+        {
+            catalogues.append(file.getFileName().toString().contains("Mutant") ? Files.readString(file) : "");
+        }
         final List<String> misfits = new ArrayList<>();
         for (final Mutant mutant : MutantCatalogue.all())
         {
             try
             {
-                new MutantLoader(mutant);
+                final Path source = MutantLoader.sourceOf(mutant);
+                mutant.applyTo(Files.readString(source));
+                if (changed.contains(source) || catalogues.indexOf(source.getFileName().toString()
+                    .replace(".java", "\"")) >= 0)
+                {
+                    new MutantLoader(mutant);
+                }
             }
-            catch (final IllegalStateException | NoSuchFileException misfit)
+            catch (final IllegalStateException misfit)
             {
                 misfits.add(mutant + ": " + misfit.getMessage());
             }
         }
         assertEquals("", String.join("\n", misfits));
         assertTrue(MutantCatalogue.all().size() >= 30);
+    }
+
+    /** Without git or the history, all sources count as changed. */
+    private static List<Path> changedSinceLastRelease() throws IOException, InterruptedException
+    {
+        final String release = Files.readString(Repository.ROOT.resolve("src/trials/common.bash"))
+            .replaceAll("(?s).*\nlast_release=(\\w+).*", "$1");
+        try
+        {
+            final Process git = new ProcessBuilder("git", "diff", "--name-only", "--diff-filter=d", release, "--")
+                .directory(Repository.ROOT.toFile()).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+            final List<Path> files = git.inputReader().lines().map(Repository.ROOT::resolve).toList();
+            return 0 == git.waitFor() ? files : Repository.sources("main");
+        }
+        catch (final IOException ignore)
+        {
+            return Repository.sources("main");
+        }
     }
 }

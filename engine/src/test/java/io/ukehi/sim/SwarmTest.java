@@ -16,9 +16,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /**
- * One test runs fixed seeds from {@code ukehi.sim.seed} on. The other runs {@code ukehi.sim.seeds} further seeds from
- * {@code ukehi.sim.further.seed} on, which CI derives from the commit. {@code ukehi.sim.events} sets the events of each
- * seed. The fixed seeds run first, because the marks of rare branches count for the whole process.
+ * The first test runs {@code ukehi.sim.seeds} seeds from {@code ukehi.sim.further.seed} on, which CI derives from the
+ * commit. The second runs fixed seeds from {@code ukehi.sim.seed} on, until they have reached the faults and rare
+ * branches that the first has missed. {@code ukehi.sim.events} sets the events of each seed.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SwarmTest
@@ -26,7 +26,7 @@ class SwarmTest
     private static final long BASE = Long.getLong("ukehi.sim.seed", 1);
     private static final long SEEDS = Long.getLong("ukehi.sim.seeds", 1_000);
     private static final long EVENTS = Long.getLong("ukehi.sim.events", 20_000);
-    private static final long BATCH = 250;
+    private static final long BATCH = 50;
     /** Some branches are reached in one of a thousand worlds. */
     private static final long MAX_FIXED_SEEDS = 10_000;
 
@@ -44,32 +44,37 @@ class SwarmTest
         CoverageMark.SNAPSHOT_LET_GO, CoverageMark.QUORUM_IN_DOUBT, CoverageMark.MEMBER_CLAIMED,
         CoverageMark.LOG_FORKED, CoverageMark.IDENTITY_GIVEN_LATER, CoverageMark.FULL_DISK_LEADER_GIVES_WAY);
 
+    /** As the marks of rare branches, it counts for the whole process. */
+    private static final Set<FaultKind> MISSING_FAULTS = EnumSet.allOf(FaultKind.class);
+
     private static Swarm run(final long base, final long seeds)
     {
         final Swarm swarm = new Swarm(base, seeds, EVENTS);
         System.out.println("ukehi.sim.seed=" + base + ", " + seeds + " seeds of " + EVENTS + " events");
         final boolean isGood = swarm.run(Runtime.getRuntime().availableProcessors());
         assertTrue(isGood, () -> Simulate.report(swarm.badSeed(), EVENTS));
+        MISSING_FAULTS.retainAll(swarm.missing());
         return swarm;
     }
 
     @Tag("long")
-    @Order(1)
+    @Order(2)
     @Test
     void shouldReachEveryFaultAndRareBranchWithFixedSeeds()
     {
         assertTrue(CoverageMark.isOn(), "set -D" + CoverageMark.PROPERTY + "=true");
-        final Set<FaultKind> missing = EnumSet.allOf(FaultKind.class);
-        for (long done = 0; done < MAX_FIXED_SEEDS && !(missing.isEmpty() && missingMarks().isEmpty()); done += BATCH)
+        for (long done = 0; done < MAX_FIXED_SEEDS && !(MISSING_FAULTS.isEmpty() && missingMarks().isEmpty());
+            done += BATCH)
         {
-            missing.retainAll(run(BASE + done, BATCH).missing());
+            System.out.println("not reached yet: " + MISSING_FAULTS + " " + missingMarks());
+            run(BASE + done, BATCH);
         }
-        assertEquals(Set.of(), missing, "faults that no seed has met");
+        assertEquals(Set.of(), MISSING_FAULTS, "faults that no seed has met");
         assertEquals(List.of(), missingMarks(), "rare branches that no seed has reached");
     }
 
     @Tag("long")
-    @Order(2)
+    @Order(1)
     @Test
     void shouldViolateNoRuleWithFurtherSeeds()
     {
