@@ -35,7 +35,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.agrona.ErrorHandler;
 import org.junit.jupiter.api.Test;
@@ -144,7 +146,7 @@ class ArchitectureTest
         "internal.cli.common,   'client kv partition internal.client internal.http internal.events internal.report', " +
             "'agrona picocli'",
         "internal.cli.kv,       'client codecs.client kv once push raft statemachine tap internal.cli.common " +
-            "internal.security internal.http', 'agrona picocli json'",
+            "internal.security internal.http internal.events', 'agrona picocli json'",
         "internal.cli.offline,  'fencing kv log replay statemachine internal', 'agrona picocli'",
         "internal.cli.load,     'client codecs.client kv raft statemachine tap internal', 'agrona histogram json " +
             "management picocli'",
@@ -319,6 +321,8 @@ class ArchitectureTest
             .orShould().dependOnClassesThat().haveNameMatching("org\\.agrona\\.concurrent\\..*(Runner|IdleStrategy)")
             .check(ENGINE);
         noClasses().that().resideOutsideOfPackages(THREADED)
+            // Its shutdown hook does nothing but refer to an object.
+            .and().doNotHaveFullyQualifiedName("io.ukehi.internal.os.ThisProcess")
             .should().callConstructorWhere(describe("a thread is made",
                 call -> call.getTargetOwner().isAssignableTo(Thread.class)))
             .check(ENGINE);
@@ -393,6 +397,42 @@ class ArchitectureTest
             .check(ENGINE);
     }
 
+    /** It reads the sources, because the benchmarks and the integrations are not on this class path. */
+    @Test
+    void shouldDeleteTreesOnlyInOneClass() throws IOException
+    {
+        final Pattern deletes = Pattern.compile("IoUtil(\\.|::)(delete|ensureDirectoryIsRecreated)|deleteRecursively|" +
+            "[dD]eleteOn(Start|Shutdown)\\(true|delete\\w+OnStart\\(true|deleteAeronDirectory|MediaDriver\\.launch|" +
+            "[cC]ontext(\\(\\))?\\.deleteDirectory|\"rm\"");
+        final Pattern walks = Pattern.compile("Files\\.(walk|find)|SecureDirectoryStream|listFiles\\(");
+        final Pattern unlinks = Pattern.compile("(\\.|::)delete(IfExists|File)?\\b(?<!OwnDirectory..?delete)");
+        final List<Path> sources = new ArrayList<>(Repository.sources("main"));
+        for (final String module : List.of("benchmarks", "src/integrations/micrometer", "src/integrations/spring-boot"))
+        {
+            try (Stream<Path> files = Files.walk(Repository.ROOT.resolve(module + "/src/main/java")))
+            {
+                files.filter(Files::isRegularFile).forEach(sources::add);
+            }
+        }
+        final Set<String> found = new TreeSet<>();
+        for (final Path file : sources)
+        {
+            final String code = Files.readString(file).replaceAll("(?s)/\\*.*?\\*/|//[^\n]*", "");
+            if (deletes.matcher(code).find() || walks.matcher(code).find() && unlinks.matcher(code).find())
+            {
+                found.add(file.getFileName().toString().replace(".java", ""));
+            }
+        }
+        assertEquals(new TreeSet<>(Set.of(
+            "OwnDirectory",
+            // It gives Aeron a directory that does not exist yet.
+            "DriverLaunch",
+            // The starter may use only the API. Spring follows no link, and the directory is closed to other users.
+            "TestIsolation",
+            // The benchmarks run Aeron as its users do, below directories that OwnDirectory has closed.
+            "AeronClusterSystem", "Drivers", "SharedDriver")), found);
+    }
+
     @Test
     void shouldWriteFilesOnlyInTheLog()
     {
@@ -430,6 +470,8 @@ class ArchitectureTest
             packageOf("internal.shm"), packageOf("node"), packageOf("client"), packageOf("internal.cli"),
             packageOf("internal.client"), packageOf("internal.aeron"))
             .and().doNotHaveFullyQualifiedName("io.ukehi.internal.os.Platform")
+            // It lists the locked files there, for all class loaders.
+            .and().doNotHaveFullyQualifiedName("io.ukehi.internal.os.LockedFile")
             .and().doNotHaveFullyQualifiedName("io.ukehi.testkit.OtherJvm")
             .should().callMethodWhere(describe("the process is asked",
                 call -> call.getTargetOwner().isEquivalentTo(System.class) &&

@@ -1,6 +1,7 @@
 package io.ukehi.benchmarks;
 
 import io.aeron.Aeron;
+import io.aeron.CommonContext;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.ukehi.client.ClientContext;
@@ -8,6 +9,9 @@ import io.ukehi.client.Outcome;
 import io.ukehi.client.ReplyListener;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.codecs.client.ReplyCode;
+import io.ukehi.internal.aeron.driver.DriverLaunch;
+import io.ukehi.internal.os.OwnDirectory;
+import io.ukehi.internal.shm.DriverDirectory;
 import io.ukehi.log.Durability;
 import io.ukehi.node.DriverMode;
 import io.ukehi.node.NodeContext;
@@ -20,10 +24,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.SleepingMillisIdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.agrona.DirectBuffer;
-import org.agrona.IoUtil;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
@@ -60,6 +63,7 @@ public class CommandRoundTripBenchmark
     private final UnsafeBuffer command = new UnsafeBuffer(new byte[LENGTH]);
     private final ReplyListener listener = this::onReply;
     private Path directory;
+    private DriverDirectory driverDirectory;
     private MediaDriver driver;
     private Aeron aeron;
     private UkehiNode node;
@@ -71,11 +75,11 @@ public class CommandRoundTripBenchmark
     public void launch() throws IOException
     {
         directory = Files.createTempDirectory("ukehi-round-trip");
-        driver = MediaDriver.launchEmbedded(new MediaDriver.Context()
+        driverDirectory = DriverDirectory.create(CommonContext.getAeronDirectoryName(), 0);
+        driver = DriverLaunch.launch(new MediaDriver.Context()
             .threadingMode(ThreadingMode.SHARED)
             .sharedIdleStrategy(new SleepingMillisIdleStrategy(1))
-            .ipcTermBufferLength(4 * 1024 * 1024)
-            .dirDeleteOnShutdown(true));
+            .ipcTermBufferLength(4 * 1024 * 1024), driverDirectory, true);
         node = UkehiNode.launch(new NodeContext()
             .memberId(1)
             .members(MEMBERS)
@@ -102,8 +106,8 @@ public class CommandRoundTripBenchmark
     @TearDown
     public void close()
     {
-        CloseHelper.closeAll(client, node, aeron, driver);
-        IoUtil.delete(directory.toFile(), true);
+        CloseHelper.closeAll(client, node, aeron, driver, driverDirectory);
+        OwnDirectory.delete(directory);
     }
 
     /** From the offer of the first command to the reply to the last. */

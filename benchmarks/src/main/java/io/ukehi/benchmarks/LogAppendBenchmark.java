@@ -2,6 +2,7 @@ package io.ukehi.benchmarks;
 
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.SegmentedLog;
+import io.ukehi.internal.os.OwnDirectory;
 import io.ukehi.internal.settings.SettingList;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.log.Durability;
@@ -9,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import org.agrona.IoUtil;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.SystemNanoClock;
@@ -141,6 +141,6 @@ public class LogAppendBenchmark
     public void end()
     {
         close();
-        IoUtil.delete(directory.toFile(), false);
+        OwnDirectory.delete(directory);
     }
 }

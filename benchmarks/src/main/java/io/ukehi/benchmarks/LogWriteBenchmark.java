@@ -2,6 +2,7 @@ package io.ukehi.benchmarks;
 
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.SegmentedLog;
+import io.ukehi.internal.os.OwnDirectory;
 import io.ukehi.internal.settings.SettingList;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.log.Durability;
@@ -9,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import org.agrona.IoUtil;
 import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -99,6 +99,6 @@ public class LogWriteBenchmark
     {
         log.abandon();
         storage.close();
-        IoUtil.delete(directory.toFile(), false);
+        OwnDirectory.delete(directory);
     }
 }

@@ -41,8 +41,6 @@ import picocli.CommandLine.Spec;
     showDefaultValues = true)
 public final class ClusterBenchmark implements Callable<Integer>
 {
-    static final String AERON_DIRECTORY = "/dev/shm/ukehi-bench-" + ProcessHandle.current().pid();
-
     /** Batches tend to be powers of two. This is not one, so that each place in a batch is sampled. */
     private static final String STAGES_EVERY = "7";
     private static final int STALL_S = 10;
@@ -468,7 +466,7 @@ public final class ClusterBenchmark implements Callable<Integer>
     {
         return new ClusterSettings(
             nodes, layout, durability, idle, isIpcClient && ClusterSettings.Layout.ONE == layout,
-            logDirectories(), AERON_DIRECTORY, basePort, electionTimeoutMs, disk());
+            logDirectories(), Drivers.directory(), basePort, electionTimeoutMs, disk());
     }
 
     /**
@@ -476,7 +474,7 @@ public final class ClusterBenchmark implements Callable<Integer>
      */
     private List<Path> logDirectories()
     {
-        return null != disk() ? List.of(Path.of(AERON_DIRECTORY + "-logs")) :
+        return null != disk() ? List.of(Path.of(Drivers.directory() + "-logs")) :
             directories.stream().map(directory -> directory.toAbsolutePath().resolve(LOGS_NAME)).toList();
     }
 

@@ -1,11 +1,16 @@
 package io.ukehi.benchmarks.cluster;
 
 import io.aeron.Aeron;
+import io.aeron.CommonContext;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
+import io.ukehi.internal.os.OwnDirectory;
 import io.ukehi.internal.settings.SettingList;
 import io.ukehi.node.DriverSockets;
 import io.ukehi.node.InvokedDriver;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.BackoffIdleStrategy;
@@ -31,8 +36,35 @@ final class Drivers
         {"aeron.pre.touch.mapped.memory", "true"},
     };
 
+    /** Null until a driver needs it. */
+    private static Path parent;
+
     private Drivers()
     {
+    }
+
+    /**
+     * The beginning of the names of this run's directories in shared memory. Aeron's drivers and archives delete theirs
+     * and follow links meanwhile, so they lie in a directory that no other user can enter.
+     */
+    static synchronized String directory()
+    {
+        if (null == parent)
+        {
+            final Path made = Path.of(CommonContext.AERON_DIR_PROP_DEFAULT)
+                .resolveSibling("ukehi-bench-" + ProcessHandle.current().pid());
+            try
+            {
+                OwnDirectory.adopt(made);
+            }
+            catch (final IOException ex)
+            {
+                throw new UncheckedIOException(ex);
+            }
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> OwnDirectory.delete(made)));
+            parent = made;
+        }
+        return parent.resolve("driver").toString();
     }
 
     /**

@@ -2,18 +2,16 @@ package io.ukehi.benchmarks.cluster;
 
 import io.ukehi.internal.cli.load.EchoClient;
 import io.ukehi.internal.cli.load.EchoListener;
+import io.ukehi.internal.os.OwnDirectory;
 import io.ukehi.node.NodeContext;
-import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
-import org.agrona.IoUtil;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.IdleStrategy;
@@ -55,7 +53,7 @@ final class EchoCluster implements EchoClient
         deleteLogs(settings);
         for (final Path directory : settings.directories())
         {
-            Files.createDirectories(directory);
+            OwnDirectory.adopt(directory);
         }
         final EchoCluster cluster = new EchoCluster(system, settings);
         try
@@ -241,14 +239,14 @@ final class EchoCluster implements EchoClient
         CloseHelper.quietClose(driver);
         for (int id = 0; id <= settings.nodes(); id++)
         {
-            IoUtil.delete(new File(settings.driverDirectory(id)), true);
+            OwnDirectory.delete(Path.of(settings.driverDirectory(id)));
         }
         deleteLogs(settings);
     }
 
     static void deleteLogs(final ClusterSettings settings)
     {
-        IoUtil.delete(new File(settings.archiveDirectory()), true);
-        settings.directories().forEach(directory -> IoUtil.delete(directory.toFile(), true));
+        OwnDirectory.delete(Path.of(settings.archiveDirectory()));
+        settings.directories().forEach(OwnDirectory::delete);
     }
 }

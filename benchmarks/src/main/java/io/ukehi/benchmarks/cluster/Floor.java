@@ -3,8 +3,8 @@ package io.ukehi.benchmarks.cluster;
 import io.ukehi.internal.cli.load.FsyncProbe;
 import io.ukehi.internal.cli.load.LoadGenerator;
 import io.ukehi.internal.cli.load.LoadObserver;
+import io.ukehi.internal.os.OwnDirectory;
 import java.io.PrintStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.concurrent.Callable;
@@ -38,7 +38,8 @@ record Floor(double roundTripUs, double fsyncUs)
         {
             return new Floor(roundTripUs, isSynced ? settings.disk().leastFsyncNs() / 1e3 : 0);
         }
-        final Path directory = Files.createDirectories(settings.directories().getFirst());
+        final Path directory = settings.directories().getFirst();
+        OwnDirectory.adopt(directory);
         final int writers = Math.ceilDiv(settings.nodes(), settings.directories().size());
         final double aloneUs = fsyncUs(directory, 1, out);
         return new Floor(roundTripUs, 1 == writers ? aloneUs : fsyncUs(directory, writers, out));

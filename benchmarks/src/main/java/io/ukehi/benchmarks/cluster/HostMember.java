@@ -2,13 +2,13 @@ package io.ukehi.benchmarks.cluster;
 
 import io.aeron.driver.ThreadingMode;
 import io.ukehi.internal.cli.common.StopSignal;
+import io.ukehi.internal.os.OwnDirectory;
 import io.ukehi.log.Durability;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
-import org.agrona.IoUtil;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -60,11 +60,12 @@ final class HostMember implements Callable<Integer>
         try (StopSignal stop = new StopSignal(STOP_TIMEOUT_MS))
         {
             EchoCluster.deleteLogs(settings);
+            OwnDirectory.adopt(logs);
             final EchoSystem.Member member = system.launchMember(settings, memberId);
             System.out.println("member " + memberId + " of Aeron Cluster runs, log in " + logs);
             stop.await(Long.MAX_VALUE);
             member.close();
-            IoUtil.delete(logs.toFile(), true);
+            OwnDirectory.delete(logs);
         }
         return 0;
     }

@@ -32,7 +32,7 @@ final class HostOptions
                 "--hosts must name 1 to " + MAX_MEMBERS + " hosts, and --port must be 1 to " + MAX_PORT);
         }
         return new ClusterSettings(hosts.size(), ClusterSettings.Layout.PER_NODE, durability, null, false,
-            List.of(directory), ClusterBenchmark.AERON_DIRECTORY, basePort, electionTimeoutMs, null);
+            List.of(directory), Drivers.directory(), basePort, electionTimeoutMs, null);
     }
 
     InetAddress addressOf(final int memberId)

@@ -3,6 +3,7 @@ package io.ukehi.benchmarks.cluster;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.os.FreePorts;
+import io.ukehi.internal.os.OwnDirectory;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;
 import java.io.IOException;
@@ -13,11 +14,10 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
-import org.agrona.IoUtil;
 
 /** Clusters in this process and their clients, which take turns under load and are closed together. */
 final class LocalClusters implements AutoCloseable
@@ -37,7 +37,7 @@ final class LocalClusters implements AutoCloseable
     List<UkehiNode> launch(final int size, final UnaryOperator<NodeContext> settings) throws IOException
     {
         final Path logs = Files.createTempDirectory(directory, "ukehi-bench");
-        open.add(() -> IoUtil.delete(logs.toFile(), true));
+        open.add(() -> OwnDirectory.delete(logs));
         final int[] ports = FreePorts.pick(2 * size);
         final String members = IntStream.range(0, size)
             .mapToObj(i -> i + 1 + "=localhost:" + ports[2 * i] + ":" + ports[2 * i + 1])

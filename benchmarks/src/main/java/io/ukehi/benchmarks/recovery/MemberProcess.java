@@ -3,6 +3,7 @@ package io.ukehi.benchmarks.recovery;
 import io.aeron.CommonContext;
 import io.ukehi.internal.http.StatusRequest;
 import io.ukehi.internal.os.FreePorts;
+import io.ukehi.internal.os.OwnDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.agrona.IoUtil;
 import org.json.JSONObject;
 
 /** A member that a launcher runs as {@code ukehi node}. It is seen only from outside, so it may be of any release. */
@@ -89,7 +89,7 @@ final class MemberProcess implements AutoCloseable
     void start() throws IOException
     {
         // A node would wait for the heartbeat of a killed driver here, which it does not do with the default settings.
-        IoUtil.delete(Path.of(aeronDirectory).toFile(), true);
+        OwnDirectory.delete(Path.of(aeronDirectory));
         process = builder.start();
         isExpectedToRun = true;
     }
@@ -207,6 +207,6 @@ final class MemberProcess implements AutoCloseable
             signal(true);
             process.onExit().join();
         }
-        Stream.of(Path.of(aeronDirectory), data, settings, output).forEach(path -> IoUtil.delete(path.toFile(), true));
+        Stream.of(Path.of(aeronDirectory), data, settings, output).forEach(OwnDirectory::delete);
     }
 }

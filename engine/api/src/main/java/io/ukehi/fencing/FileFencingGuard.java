@@ -1,5 +1,6 @@
 package io.ukehi.fencing;
 
+import io.ukehi.internal.os.FileOwners;
 import io.ukehi.internal.os.LockedFile;
 import io.ukehi.internal.os.Platform;
 import java.io.IOException;
@@ -107,6 +108,7 @@ public final class FileFencingGuard implements AutoCloseable
      */
     public static FileFencingGuard open(final Path path) throws IOException
     {
+        FileOwners.refuseIfPlanted(path);
         final GuardFile.OfChannel file = locked(LockedFile.open(path), path);
         try
         {

@@ -5,6 +5,7 @@ import io.aeron.RethrowingErrorHandler;
 import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
+import io.ukehi.internal.aeron.driver.DriverLaunch;
 import io.ukehi.internal.aeron.driver.NamedDirectory;
 import io.ukehi.internal.aeron.version.AeronInternals;
 import io.ukehi.internal.events.ErrorPrinter;
@@ -104,13 +105,12 @@ final class BridgeDriver implements AutoCloseable
             if (!isToShare(directoryName))
             {
                 directory = DriverDirectory.create(directoryName, NEEDED_LENGTH);
-                driver = MediaDriver.launch(new MediaDriver.Context().aeronDirectoryName(directory.name())
+                // Snapshots pass through this memory. No other user needs it, because its name is random.
+                driver = DriverLaunch.launch(new MediaDriver.Context()
                     .threadingMode(ThreadingMode.SHARED).errorHandler(this::onDriverError)
                     .counterValuesBufferLength(io.aeron.driver.Configuration.COUNTERS_VALUES_BUFFER_LENGTH_MIN)
-                    .clientLivenessTimeoutNs(LIVENESS_TIMEOUT_NS).publicationUnblockTimeoutNs(2 * LIVENESS_TIMEOUT_NS)
-                    .dirDeleteOnStart(true).dirDeleteOnShutdown(true));
-                // Snapshots pass through this memory. No other user needs it, because its name is random.
-                DriverDirectory.hide(directory.name());
+                    .clientLivenessTimeoutNs(LIVENESS_TIMEOUT_NS).publicationUnblockTimeoutNs(2 * LIVENESS_TIMEOUT_NS),
+                    directory, true);
             }
             context.aeronDirectoryName(null == driver ? directoryName : directory.name());
             final Aeron.Context client = new Aeron.Context().aeronDirectoryName(context.aeronDirectoryName());

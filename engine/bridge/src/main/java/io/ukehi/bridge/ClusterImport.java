@@ -17,6 +17,7 @@ import io.ukehi.internal.aeron.version.AeronVersions;
 import io.ukehi.internal.backup.BackupFile;
 import io.ukehi.internal.bridge.ClusterDirectories;
 import io.ukehi.internal.os.OutputFile;
+import io.ukehi.internal.os.OwnDirectory;
 import io.ukehi.internal.replica.FirstSnapshot;
 import io.ukehi.internal.snapshot.BackupSource;
 import io.ukehi.internal.snapshot.SnapshotHold;
@@ -30,7 +31,6 @@ import java.util.List;
 import java.util.Set;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
-import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -145,7 +145,7 @@ public final class ClusterImport
         }
         finally
         {
-            IoUtil.delete(scratch.toFile(), true);
+            OwnDirectory.delete(scratch);
         }
     }
 

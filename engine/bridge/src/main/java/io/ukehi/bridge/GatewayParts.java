@@ -12,7 +12,6 @@ import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.aeron.driver.ClientDriver;
 import io.ukehi.internal.aeron.driver.NamedDirectory;
-import io.ukehi.internal.shm.DriverDirectory;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -132,8 +131,6 @@ final class GatewayParts implements AutoCloseable
                 }
                 driver = new ClientDriver(null, true);
                 context = driver.launch();
-                // All commands and replies pass through this memory. Its name is random, so no other user needs it.
-                DriverDirectory.hide(context.aeronDirectoryName());
             }
             aeron = Aeron.connect(context.errorHandler(errors));
         }

@@ -1,5 +1,6 @@
 package io.ukehi.testkit;
 
+import io.ukehi.internal.os.OwnDirectory;
 import io.ukehi.statemachine.StateMachine;
 import java.io.File;
 import java.io.IOException;
@@ -13,7 +14,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.agrona.IoUtil;
 
 /**
  * Replays a history in new JVMs. Two instances in one JVM share what differs between the members of a cluster: the
@@ -48,7 +48,7 @@ final class OtherJvm
             }
             finally
             {
-                IoUtil.delete(directory.toFile(), true);
+                OwnDirectory.delete(directory);
             }
         }
         catch (final IOException | URISyntaxException ex)

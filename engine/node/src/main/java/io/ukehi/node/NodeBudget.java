@@ -79,7 +79,7 @@ final class NodeBudget
         {
             final String name = context.aeronDirectoryName();
             return new Machine(Runtime.getRuntime().maxMemory(), MachineLimits.memoryBytes(),
-                DriverDirectory.usableLength(DriverDirectory.isOurs(name) ?
+                DriverDirectory.usableLength(context.isAeronDirectoryOwn ?
                 DriverDirectory.choose(name, context.sharedMemoryLength()) : name));
         }
     }

@@ -7,6 +7,7 @@ import io.ukehi.internal.http.HttpEndpoint;
 import io.ukehi.internal.http.ServedGroups;
 import io.ukehi.internal.http.ServedMember;
 import io.ukehi.internal.log.IdentityFile;
+import io.ukehi.internal.os.FileErrors;
 import io.ukehi.internal.report.ErrorLog;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.internal.thread.NodeThread;
@@ -167,8 +168,9 @@ public final class UkehiGroups implements AutoCloseable
         final Path directory = Path.of(context.dataDirectoryName());
         if (Files.notExists(directory))
         {
-            throw new StorageException("the directory of group " + context.groupId() + " is missing: " + directory +
-                ". Put it back. If it is lost, create it empty: the group then begins like a member with a new disk");
+            throw new StorageException(FileErrors.unlessBrokenLink(directory,
+                "the directory of group " + context.groupId() + " is missing: " + directory +
+                ". Put it back. If it is lost, create it empty: the group then begins like a member with a new disk"));
         }
         if (Files.notExists(directory.resolve(IdentityFile.FILE_NAME)))
         {

@@ -1,5 +1,6 @@
 package io.ukehi.internal.os;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -8,10 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.util.Queue;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -21,13 +20,20 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * that was opened just to see whether the file is locked (POSIX, {@code fcntl}). So a file is registered here before it
  * is opened, and a second user in the process is refused before it opens the file. Any thread.
  */
-public final class LockedFile implements AutoCloseable
+public final class LockedFile implements Closeable
 {
-    /** Keys of the locked files. The file system gives all paths to a file the same key. */
-    private static final Set<Object> HELD = ConcurrentHashMap.newKeySet();
+    /**
+     * Each locked file has a system property that begins with this. A static set would not do, because each application
+     * in a server has its own copy of this class. The process id keeps a child that inherits the properties from taking
+     * them for its own. Later releases must keep this name.
+     */
+    private static final String HELD = "io.ukehi.locked." + ProcessHandle.current().pid() + ".";
 
-    /** Files that other code in this process has locked without this class. Closing them would release those locks. */
-    private static final Queue<FileChannel> NEVER_CLOSED = new ConcurrentLinkedQueue<>();
+    /**
+     * Files that other code in this process has locked without registering them, as releases up to 0.5.0 do in another
+     * class loader. Closing them would release those locks, so the next attempt uses the same channel.
+     */
+    private static final Map<Object, FileChannel> NEVER_CLOSED = new ConcurrentHashMap<>();
 
     private final AtomicBoolean isClosed = new AtomicBoolean();
     private final Object key;
@@ -49,40 +55,49 @@ public final class LockedFile implements AutoCloseable
     public static LockedFile open(final Path path) throws IOException
     {
         final Object key = keyOf(path);
-        if (!HELD.add(key))
+        if (null != System.getProperties().putIfAbsent(HELD + key, path.toString()))
         {
             return null;
         }
         FileChannel locked = null;
         try
         {
-            locked = lock(FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE));
+            final FileChannel kept = NEVER_CLOSED.remove(key);
+            locked = lock(key, null != kept ?
+                kept : FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE), null != kept);
         }
         finally
         {
             if (null == locked)
             {
-                HELD.remove(key);
+                System.clearProperty(HELD + key);
             }
         }
         return null == locked ? null : new LockedFile(key, locked);
     }
 
-    /** As {@link #open(Path)}, but creates an empty file if there is none. */
+    /**
+     * As {@link #open(Path)}, but creates an empty file if there is none.
+     *
+     * @throws IOException also if another user has planted the file, or a directory above it.
+     */
     public static LockedFile create(final Path path) throws IOException
     {
+        FileOwners.refuseIfPlanted(path);
         try
         {
             Files.createFile(path);
         }
         catch (final FileAlreadyExistsException ignore)
         {
-            // The file was not opened, so no lock on it has ended.
+            // The file was not opened, so no lock on it has ended. Another user may have created it just now.
+            FileOwners.refuseIfPlanted(path);
         }
         return open(path);
     }
 
-    private static FileChannel lock(final FileChannel channel) throws IOException
+    private static FileChannel lock(final Object key, final FileChannel channel, final boolean wasKept)
+        throws IOException
     {
         try
         {
@@ -93,7 +108,11 @@ public final class LockedFile implements AutoCloseable
         }
         catch (final OverlappingFileLockException ex)
         {
-            NEVER_CLOSED.add(channel);
+            NEVER_CLOSED.put(key, channel);
+            if (!wasKept)
+            {
+                ThisProcess.keepUntilExit(channel);
+            }
             return null;
         }
         catch (final IOException ex)
@@ -112,9 +131,16 @@ public final class LockedFile implements AutoCloseable
     }
 
     /** Whether the file still has this name. If another process has removed it, its lock protects nothing. */
-    public boolean isAt(final Path path) throws IOException
+    public boolean isAt(final Path path)
     {
-        return key.equals(keyOf(path));
+        try
+        {
+            return key.equals(keyOf(path));
+        }
+        catch (final IOException ignore)
+        {
+            return false;
+        }
     }
 
     public FileChannel channel()
@@ -134,7 +160,7 @@ public final class LockedFile implements AutoCloseable
             }
             finally
             {
-                HELD.remove(key);
+                System.clearProperty(HELD + key);
             }
         }
     }

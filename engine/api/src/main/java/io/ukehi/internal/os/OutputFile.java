@@ -38,9 +38,6 @@ public final class OutputFile
     private static final int MAX_LINKS = 40;
     /** Leaves room for a suffix within the 255 bytes of a name. */
     private static final int MAX_STEM_LENGTH = 48;
-    /** The sticky bit, and the right of all users to write. */
-    private static final int SHARED_MODE = 0b1_000_000_010;
-    private static final Path OWN_PROCESS = Path.of("/proc/self");
 
     /** Who may read a file. */
     public enum Access
@@ -111,6 +108,7 @@ public final class OutputFile
         final Path directory = target.getParent();
         if (!Files.isDirectory(directory))
         {
+            FileErrors.refuseBrokenLink(directory);
             throw new IOException("cannot write " + file + ", because there is no directory " + directory +
                 ": make it, or choose another name");
         }
@@ -172,7 +170,11 @@ public final class OutputFile
         }
     }
 
-    /** Follows links, also to a file that does not exist yet, but not those for the descriptors of a process. */
+    /**
+     * Follows links, also to a file that does not exist yet, but not those for the descriptors of a process. In a
+     * directory such as {@code /tmp}, another user can prepare a link or a file under the name, to destroy a file or to
+     * get the content. Linux refuses those, but not to a program that follows links itself or renames.
+     */
     private static Path targetOf(final Path file) throws IOException
     {
         Path target = file.toAbsolutePath();
@@ -182,32 +184,11 @@ public final class OutputFile
             {
                 throw new IOException(file + " is a link that leads in a circle: correct it");
             }
-            refuseIfPlanted(target);
+            FileOwners.refuseIfNamePlanted(target);
             target = target.resolveSibling(Files.readSymbolicLink(target));
         }
-        refuseIfPlanted(target);
+        FileOwners.refuseIfNamePlanted(target);
         return target;
-    }
-
-    /**
-     * In a directory such as {@code /tmp}, another user can prepare a link or a file under the name, to destroy a file
-     * or to get the content. Linux refuses those, but not to a program that follows links itself or renames.
-     */
-    private static void refuseIfPlanted(final Path file) throws IOException
-    {
-        if (!file.getFileSystem().supportedFileAttributeViews().contains("unix") ||
-            !Files.exists(file, LinkOption.NOFOLLOW_LINKS) || !Files.exists(OWN_PROCESS))
-        {
-            return;
-        }
-        final Object owner = Files.getAttribute(file, "unix:uid", LinkOption.NOFOLLOW_LINKS);
-        if (SHARED_MODE == ((int)Files.getAttribute(file.getParent(), "unix:mode") & SHARED_MODE) &&
-            !owner.equals(Files.getAttribute(OWN_PROCESS, "unix:uid")) &&
-            !owner.equals(Files.getAttribute(file.getParent(), "unix:uid")))
-        {
-            throw new IOException(file + " belongs to another user, in a directory to which all may write: remove " +
-                "it, or choose another name");
-        }
     }
 
     /** A descriptor that the caller has not passed on may be one of the JVM's own files. Linux shows how it is open. */
@@ -248,7 +229,7 @@ public final class OutputFile
         // Read now and checked again, because another user could take the name while the content is written.
         final PosixFileAttributes before = hasModes && Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS) ?
             Files.readAttributes(target, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS) : null;
-        refuseIfPlanted(target);
+        FileOwners.refuseIfNamePlanted(target);
         final boolean isHidden = hasModes && Access.USUAL != access;
         final FileAttribute<?>[] mode = !isHidden ? new FileAttribute<?>[0] :
             new FileAttribute<?>[]{PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))};

@@ -22,9 +22,6 @@ public final class Platform
     /** Windows does not let Java open a directory. */
     public static final boolean CAN_FSYNC_DIRECTORIES = !NAME.startsWith("Windows");
 
-    /** Windows keeps a file for as long as any process has it mapped. */
-    public static final boolean CAN_DELETE_MAPPED_FILES = CAN_FSYNC_DIRECTORIES;
-
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
     private static final Set<String> COPY_ON_WRITE = Set.of("btrfs", "zfs", "bcachefs");
 

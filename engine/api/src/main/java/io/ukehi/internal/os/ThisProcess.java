@@ -1,6 +1,7 @@
 package io.ukehi.internal.os;
 
 import java.io.IOException;
+import java.lang.ref.Reference;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -31,6 +32,22 @@ public final class ThisProcess
         catch (final IllegalStateException ignore)
         {
             return true;
+        }
+    }
+
+    /**
+     * Keeps the garbage collector from an object, also after a server has undeployed the application. That may keep the
+     * application's classes too, so it is for rare cases.
+     */
+    static void keepUntilExit(final Object kept)
+    {
+        try
+        {
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> Reference.reachabilityFence(kept), "ukehi-keeper"));
+        }
+        catch (final IllegalStateException ignore)
+        {
+            // The process is ending already.
         }
     }
 

@@ -1,5 +1,6 @@
 package io.ukehi.internal.os;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -7,7 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.fencing.OtherProcess;
+import java.io.Closeable;
 import java.io.IOException;
+import java.lang.ref.Reference;
+import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -15,6 +22,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Only one owner can have a lock, also if a second user in the same process tries to get it. */
 class LockedFileTest
@@ -64,6 +73,37 @@ class LockedFileTest
             first.close();
             assertNotNull(second);
             assertNull(LockedFile.open(path));
+        }
+    }
+
+    /** A server has a copy of the class for each application, and collects those that it undeploys. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldKeepTheLockWhenACopyInAnotherClassLoaderIsRefusedAndCollected(final boolean isRegistered)
+        throws Exception
+    {
+        final Path path = Files.createFile(directory.resolve("lock"));
+        try (Closeable held = isRegistered ?
+            LockedFile.open(path) : FileChannel.open(path, StandardOpenOption.WRITE).lock().channel())
+        {
+            final Reference<ClassLoader> loader = beRefusedInOwnLoader(path);
+            for (int i = 0; i < 3; i++)
+            {
+                System.gc();
+            }
+            assertFalse(OtherProcess.canLock(path));
+            assertEquals(isRegistered, null == loader.get());
+            Reference.reachabilityFence(held);
+        }
+    }
+
+    private static Reference<ClassLoader> beRefusedInOwnLoader(final Path path) throws Exception
+    {
+        try (URLClassLoader loader = new URLClassLoader(
+            new URL[]{LockedFile.class.getProtectionDomain().getCodeSource().getLocation()}, null))
+        {
+            assertNull(loader.loadClass(LockedFile.class.getName()).getMethod("open", Path.class).invoke(null, path));
+            return new WeakReference<>(loader);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.ukehi.internal.bridge;
 
+import io.ukehi.internal.os.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +35,7 @@ public final class ClusterDirectories
 
     private static void check(final Path directory, final String file, final String property) throws IOException
     {
+        FileErrors.refuseBrokenLink(directory.resolve(file));
         if (Files.notExists(directory.resolve(file)))
         {
             throw new IllegalArgumentException(directory.toAbsolutePath() +

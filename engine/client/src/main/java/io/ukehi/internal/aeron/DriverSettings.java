@@ -13,7 +13,7 @@ import org.agrona.concurrent.IdleStrategy;
  * @param isExternal     whether another process runs the driver.
  * @param isInvoked      whether the node's duty cycle runs the driver.
  * @param directoryName  the driver's directory.
- * @param isDirectoryOwn whether no other driver can use that directory.
+ * @param isDirectoryOwn whether Ukehi has chosen that name, and not the application.
  * @param idleStrategy   makes one for each thread of the driver.
  * @param knownHost      the member's host among the members, if it listens at all addresses; otherwise null.
  * @param ipcGroup       the Unix group whose users may use the driver; null for none.

@@ -68,21 +68,21 @@ public final class SharedMemory
     }
 
     /**
-     * Reserves the directory of the node's own driver, and removes those of processes that have ended. Warns if there
-     * is too little room.
+     * Warns if there is too little room for the node's own driver.
      *
      * @param name          wanted directory.
+     * @param takenName     the directory that the driver has got.
      * @param lengthPerPeer as {@link #neededLength}.
-     * @return to be closed after the driver; null if the directory belongs to the application.
      */
-    public static DriverDirectory take(
-        final DriverSettings settings, final String name, final long lengthPerPeer, final ErrorHandler errors)
+    public static void warnIfShort(
+        final DriverSettings settings,
+        final String name,
+        final String takenName,
+        final long lengthPerPeer,
+        final ErrorHandler errors)
     {
         final long neededLength = neededLength(settings, lengthPerPeer);
-        final DriverDirectory directory =
-            DriverDirectory.isOurs(name) ? DriverDirectory.open(name, neededLength) : null;
         final long usableLength = DriverDirectory.usableLength(name);
-        final String takenName = null == directory ? name : directory.name();
         if (usableLength < neededLength)
         {
             errors.onError(new IllegalStateException("member " + settings.memberId() + " may come to need " +
@@ -92,6 +92,5 @@ public final class SharedMemory
                 "So the driver's files are in " + takenName + ", which may be slower.") +
                 " Give a container more shared memory (--shm-size), or lower ukehi.max.command.length"));
         }
-        return directory;
     }
 }

@@ -79,7 +79,7 @@ public final class AeronLink implements AutoCloseable
     private void connect()
     {
         final String host = hostDirectoryName();
-        if (null != host && NamedDirectory.isDenied(host))
+        if (null != host && (NamedDirectory.isPlanted(host) || NamedDirectory.isDenied(host)))
         {
             // Aeron would try again for ever.
             throw new IllegalStateException(NamedDirectory.absence(host));
@@ -89,6 +89,11 @@ public final class AeronLink implements AutoCloseable
         directoryName = context.aeronDirectoryName();
         aeron = Aeron.connect(
             context.errorHandler(ClientErrors.ofLink(ctx)).threadFactory(Thread.ofPlatform().daemon().factory()));
+        if (NamedDirectory.isPlanted(directoryName))
+        {
+            // Aeron has waited for a driver, and another user has started one meanwhile.
+            throw new IllegalStateException(NamedDirectory.absence(directoryName));
+        }
         driverStartMs = DriverFiles.read(directoryName, DriverFiles::startMs);
     }
 

@@ -159,7 +159,14 @@ final class IpcWatcher implements AutoCloseable
         final IpcLink link = probe.link;
         if (probe.hasFoundMember() && link.tryOpen())
         {
-            driver = LocalDriver.of(link.directoryName, link.files.counters());
+            final LocalDriver found = LocalDriver.of(link.directoryName, link.files.counters());
+            if (null != settings.securityDirectoryName() && !found.isSecured())
+            {
+                problem = "the client has a certificate, and the member in " + link.directoryName + " has no " +
+                    "security. Check ukehi.client.aeron.dir, and the member's ukehi.security.dir";
+                return;
+            }
+            driver = found;
             isHandedOver = true;
             offered.set(link);
             onChange.run();

@@ -23,7 +23,7 @@ record LocalDriver(String directoryName, boolean isSecured, boolean isExternal, 
             return new LocalDriver(directoryName, 0 != counters.getCounterValue(own), false, true);
         }
         // A member of 0.4.0 or before has no such counter. With security it hides its directory.
-        final boolean isOfMember = DriverDirectory.isOurs(directoryName) ||
+        final boolean isOfMember = DriverDirectory.hasMark(directoryName) ||
             DriverCounters.NONE != DriverCounters.find(counters, Doorbell.TYPE_ID);
         return new LocalDriver(directoryName, DriverDirectory.isHidden(directoryName), !isOfMember, true);
     }

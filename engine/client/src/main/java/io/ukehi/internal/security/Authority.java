@@ -1,5 +1,7 @@
 package io.ukehi.internal.security;
 
+import io.ukehi.internal.os.FileErrors;
+import io.ukehi.internal.os.FileOwners;
 import io.ukehi.internal.os.OutputFile;
 import io.ukehi.internal.os.OutputFile.Access;
 import io.ukehi.internal.os.TextFile;
@@ -64,6 +66,9 @@ public final class Authority
     /** Opens the authority in a directory, and makes it if there is none. */
     public Authority(final Path directory) throws IOException, GeneralSecurityException
     {
+        // The user who has planted it could supply the CA, and so sign any certificate.
+        FileOwners.refuseIfPlanted(directory);
+        FileErrors.refuseBrokenLink(directory.resolve(KEY_FILE));
         final Path certificateFile = directory.resolve(Credentials.CA_FILE);
         final Path keyFile = directory.resolve(KEY_FILE);
         isNew = Files.notExists(certificateFile) && Files.notExists(keyFile);
@@ -73,7 +78,7 @@ public final class Authority
             final X500Principal name = new X500Principal("CN=Ukehi CA " + HexFormat.of().toHexDigits(RANDOM.nextInt()));
             final KeyPair keys = newKeys();
             final Instant now = Instant.now();
-            Files.createDirectories(directory);
+            FileOwners.refuseIfPlanted(Files.createDirectories(directory));
             write(keyFile, Pem.of("PRIVATE KEY", keys.getPrivate().getEncoded()), Access.PRIVATE);
             write(certificateFile, certify(name, keys.getPrivate(), name, keys, now.minus(CLOCK_SLACK),
                 now.plus(LIFETIME), extension(BASIC_CONSTRAINTS, Der.hex("30060101ff020100")),

@@ -1,20 +1,28 @@
 package io.ukehi.internal.shm;
 
+import io.ukehi.internal.os.FileErrors;
+import io.ukehi.internal.os.FileOwners;
 import io.ukehi.internal.os.LockedFile;
+import io.ukehi.internal.os.OwnDirectory;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.agrona.IoUtil;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.agrona.CloseHelper;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 /**
  * The directory, in shared memory, of a media driver that Ukehi launches. A process that is killed leaves it behind,
@@ -24,25 +32,31 @@ import org.agrona.IoUtil;
  *   aeron-USER-ukehi-NAME.lock    locked as long as the process lives
  * </pre>
  * The lock shows whether the process is alive, also if containers share the memory and do not see each other's
- * processes. A directory without a lock file is never removed. Any thread.
+ * processes. Only a lock file of this user marks a directory for removal, because anybody can create these names. Even
+ * then, only the files of a driver are deleted. Any thread.
  */
 public final class DriverDirectory implements AutoCloseable
 {
+    /** Begins the name of the inner directory in which a driver starts. */
+    public static final String LAUNCH_PREFIX = "launch-";
+
     private static final String MARK = "-ukehi-";
     private static final String LOCK = ".lock";
-    private static final int MAX_NAMES = 100;
-    private static final Set<PosixFilePermission> HIDDEN = PosixFilePermissions.fromString("rwx------");
+    private static final String LOST_AND_FOUND = "lost+found";
+    private static final Pattern DRIVER_FILE = Pattern.compile("cnc\\.dat|loss-report\\.dat|blank\\.template|" +
+        "(publications|images)(/[^/]*\\.logbuffer)?|" + LAUNCH_PREFIX + "\\p{XDigit}{16}(/cnc\\.dat)?");
+    /** Further numbers are random, so another user cannot take all names. */
+    private static final int COUNTED_NAMES = 100;
+    private static final int MAX_NAMES = COUNTED_NAMES + 3;
 
     private final String name;
-    private final Path lockPath;
-    /** Null if no lock file could be made. */
+    /** Null for a directory that no other process removes. */
     private final LockedFile lock;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
-    private DriverDirectory(final String name, final Path lockPath, final LockedFile lock)
+    private DriverDirectory(final String name, final LockedFile lock)
     {
         this.name = name;
-        this.lockPath = lockPath;
         this.lock = lock;
     }
 
@@ -52,14 +66,14 @@ public final class DriverDirectory implements AutoCloseable
         return aeronDirectoryName + MARK + what;
     }
 
-    /** Whether {@link #nameOf} built the name. Such a directory is removed when its process is dead. */
-    public static boolean isOurs(final String name)
+    /** Whether a name has the mark of {@link #nameOf}. That does not show who has made the directory. */
+    public static boolean hasMark(final String name)
     {
         return new File(name).getName().contains(MARK);
     }
 
     /**
-     * A directory that no other process uses. The driver creates it.
+     * Creates a directory that no other process uses.
      *
      * @param aeronDirectoryName Aeron's default directory.
      * @param neededLength       as in {@link #open}.
@@ -72,18 +86,91 @@ public final class DriverDirectory implements AutoCloseable
     }
 
     /**
-     * A directory that has the same name at each start. If a living process uses it, as in a container that shares this
-     * one's memory, the name gets a number. If the shared memory has too little room, as in a container with 64 MiB of
-     * it, the directory is among the temporary files, if these can be written and have more room. That is slower,
-     * but it works.
+     * Creates a directory that has the same name at each start. If another user has that name, or a living process, as
+     * in a container that shares this one's memory, the name gets a number. If the shared memory has too little room,
+     * as in a container with 64 MiB of it, the directory is among the temporary files, if these can be written and have
+     * more room. That is slower, but it works.
      *
      * @param name         of {@link #nameOf}.
      * @param neededLength bytes that the driver may come to need.
      * @return to be closed after the driver.
+     * @throws UncheckedIOException if this user can create no directory there.
      */
     public static DriverDirectory open(final String name, final long neededLength)
     {
-        return open(choose(name, neededLength));
+        final String wanted = choose(name, neededLength);
+        IOException failure = null;
+        for (int i = 1; i <= MAX_NAMES; i++)
+        {
+            final long number = i <= COUNTED_NAMES ? i : ThreadLocalRandom.current().nextLong(Long.MAX_VALUE);
+            try
+            {
+                return adopt(1 == i ? wanted : wanted + "." + number, true);
+            }
+            catch (final IOException ex)
+            {
+                failure = null == failure ? ex : failure;
+            }
+        }
+        throw new UncheckedIOException(FileErrors.explain(failure), failure);
+    }
+
+    /**
+     * Creates a directory of exactly this name, or deletes the files that an earlier driver has left in it.
+     *
+     * @param isLocked whether it gets a lock file, so that the next process removes it if this one is killed.
+     * @return to be closed after the driver.
+     * @throws IOException if it belongs to another user or a living process, or has other files.
+     */
+    public static DriverDirectory adopt(final String name, final boolean isLocked) throws IOException
+    {
+        final Path path = Path.of(name).toAbsolutePath();
+        FileOwners.refuseIfPlanted(path);
+        if (!Files.isDirectory(path.getParent()))
+        {
+            Files.createDirectories(path.getParent());
+        }
+        final LockedFile lock = isLocked ? lock(name) : null;
+        try
+        {
+            // The user may name a link. Under a name of Ukehi's own choice, nobody has a reason for one.
+            final Path real = !isLocked && Files.isSymbolicLink(path) ? path.toRealPath() : path;
+            OwnDirectory.adopt(real);
+            OwnDirectory.clear(real, DriverDirectory::isOfDriver);
+            try (Stream<Path> files = Files.list(real))
+            {
+                final Path left = files.filter(file -> !file.endsWith(LOST_AND_FOUND)).findAny().orElse(null);
+                if (null != left)
+                {
+                    throw new FileAlreadyExistsException(left.toString());
+                }
+            }
+            return new DriverDirectory(name, lock);
+        }
+        catch (final IOException | RuntimeException ex)
+        {
+            unlock(name, lock);
+            throw ex;
+        }
+    }
+
+    private static boolean isOfDriver(final Path relative)
+    {
+        return DRIVER_FILE.matcher(relative.toString().replace(File.separatorChar, '/')).matches();
+    }
+
+    /** A file in a directory that no driver has written, relative to it; null if there is none. */
+    public static Path findForeign(final String name)
+    {
+        return list(new File(name)).filter(file -> !LOST_AND_FOUND.equals(file))
+            .flatMap(file -> Stream.concat(
+                Stream.of(Path.of(file)), list(new File(name, file)).map(inner -> Path.of(file, inner))))
+            .filter(file -> !isOfDriver(file)).findFirst().orElse(null);
+    }
+
+    private static Stream<String> list(final File directory)
+    {
+        return Stream.ofNullable(directory.list()).flatMap(Stream::of);
     }
 
     /** The name that {@link #open} would take, without its number. Frees the room of processes that have ended. */
@@ -110,50 +197,17 @@ public final class DriverDirectory implements AutoCloseable
         }
     }
 
-    /** Keeps other users of the machine from the plain bytes in a driver's files. */
-    public static void hide(final String directoryName)
-    {
-        final Path directory = Path.of(directoryName);
-        try
-        {
-            if (directory.getFileSystem().supportedFileAttributeViews().contains("posix"))
-            {
-                // Somebody may have entered the inner ones since the launch.
-                for (final Path part :
-                    List.of(directory, directory.resolve("images"), directory.resolve("publications")))
-                {
-                    Files.setPosixFilePermissions(part, HIDDEN);
-                }
-            }
-        }
-        catch (final IOException ex)
-        {
-            throw new UncheckedIOException("cannot keep other users from " + directory, ex);
-        }
-    }
-
-    /** Whether a directory has the permissions of {@link #hide}. */
+    /** Whether only its owner can enter a directory. */
     public static boolean isHidden(final String directoryName)
     {
         try
         {
-            return HIDDEN.equals(Files.getPosixFilePermissions(Path.of(directoryName)));
+            return OwnDirectory.HIDDEN.equals(Files.getPosixFilePermissions(Path.of(directoryName)));
         }
         catch (final IOException | UnsupportedOperationException ignore)
         {
             return false;
         }
-    }
-
-    private static DriverDirectory open(final String wantedName)
-    {
-        DriverDirectory directory = take(wantedName);
-        for (int i = 2; null == directory && i <= MAX_NAMES; i++)
-        {
-            directory = take(wantedName + "." + i);
-        }
-        // Without a lock file no other process removes it either.
-        return null == directory ? new DriverDirectory(wantedName, Path.of(wantedName + LOCK), null) : directory;
     }
 
     /**
@@ -164,7 +218,7 @@ public final class DriverDirectory implements AutoCloseable
      */
     public static void removeDead(final String name)
     {
-        if (!isOurs(name))
+        if (!hasMark(name))
         {
             return;
         }
@@ -177,11 +231,7 @@ public final class DriverDirectory implements AutoCloseable
             for (final Path other : locks)
             {
                 final String lockName = other.toString();
-                final DriverDirectory dead = take(lockName.substring(0, lockName.length() - LOCK.length()));
-                if (null != dead)
-                {
-                    dead.close();
-                }
+                removeIfDead(lockName.substring(0, lockName.length() - LOCK.length()));
             }
         }
         catch (final IOException | DirectoryIteratorException ignore)
@@ -190,28 +240,58 @@ public final class DriverDirectory implements AutoCloseable
         }
     }
 
-    /** Null if a living process or another user has it. */
-    private static DriverDirectory take(final String name)
+    private static void removeIfDead(final String name)
     {
-        final Path path = Path.of(name + LOCK).toAbsolutePath();
         try
         {
-            final LockedFile lock = LockedFile.create(path);
-            if (null != lock && lock.isAt(path))
-            {
-                return new DriverDirectory(name, path, lock);
-            }
-            if (null != lock)
-            {
-                // Another process has removed this file with the dead directory meanwhile.
-                lock.close();
-            }
+            new DriverDirectory(name, lockExisting(Path.of(name + LOCK))).close();
         }
         catch (final IOException ignore)
         {
-            // It belongs to another user, or was removed at this moment.
+            // A living process or another user has it, or it was removed at this moment.
         }
-        return null;
+    }
+
+    private static LockedFile lock(final String name) throws IOException
+    {
+        final Path path = Path.of(name + LOCK);
+        try
+        {
+            // A user who can read the file can also lock it, and the directory would then seem alive for ever.
+            Files.createFile(path, path.getFileSystem().supportedFileAttributeViews().contains("posix") ?
+                new FileAttribute<?>[]{PosixFilePermissions.asFileAttribute(Set.of(
+                    PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE))} : new FileAttribute<?>[0]);
+        }
+        catch (final FileAlreadyExistsException ignore)
+        {
+            // Its owner and its lock decide.
+        }
+        return lockExisting(path);
+    }
+
+    private static LockedFile lockExisting(final Path path) throws IOException
+    {
+        if (!FileOwners.isOwn(path) || !Files.isRegularFile(path, NOFOLLOW_LINKS))
+        {
+            throw new IOException(path + " is no file of this user");
+        }
+        final LockedFile lock = LockedFile.open(path);
+        // Another process may have removed this file with the dead directory meanwhile.
+        if (null == lock || !lock.isAt(path))
+        {
+            CloseHelper.quietClose(lock);
+            throw new IOException("a living process has locked " + path);
+        }
+        return lock;
+    }
+
+    private static void unlock(final String name, final LockedFile lock)
+    {
+        if (null != lock)
+        {
+            OwnDirectory.delete(Path.of(name + LOCK));
+            CloseHelper.quietClose(lock);
+        }
     }
 
     /** Where the driver has its files. */
@@ -220,7 +300,7 @@ public final class DriverDirectory implements AutoCloseable
         return name;
     }
 
-    /** Removes the directory if the driver has not done so, and ends the lock. Idempotent. */
+    /** Deletes the driver's files, and the directory if that leaves it empty. Ends the lock. Idempotent. */
     @Override
     public void close()
     {
@@ -228,17 +308,16 @@ public final class DriverDirectory implements AutoCloseable
         {
             return;
         }
-        IoUtil.delete(new File(name), true);
-        try (LockedFile held = lock)
+        final Path path = Path.of(name);
+        if (null == lock && Files.isSymbolicLink(path))
         {
-            if (null != held)
-            {
-                Files.deleteIfExists(lockPath);
-            }
+            // The link that the user has named must still lead to a directory at the next start.
+            OwnDirectory.clear(path.resolve("."), DriverDirectory::isOfDriver);
         }
-        catch (final IOException ignore)
+        else
         {
-            // The next process removes it.
+            OwnDirectory.delete(path, DriverDirectory::isOfDriver);
         }
+        unlock(name, lock);
     }
 }

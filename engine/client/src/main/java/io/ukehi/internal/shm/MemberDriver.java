@@ -1,16 +1,16 @@
 package io.ukehi.internal.shm;
 
-import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
-
+import io.ukehi.internal.os.FileOwners;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 /**
  * Names of the directories in which members launch their own media drivers ({@link DriverDirectory}), so that a client
@@ -72,7 +72,9 @@ public final class MemberDriver
             for (final Path child : children)
             {
                 final String name = child.getFileName().toString();
-                if (name.startsWith(start) && isOf(name.substring(start.length()), memberId) && isOwn(child))
+                // Anybody can create a directory with this user's name in it.
+                if (name.startsWith(start) && isOf(name.substring(start.length()), memberId) &&
+                    FileOwners.isOwn(child) && Files.isDirectory(child, NOFOLLOW_LINKS))
                 {
                     found.add(child.toString());
                 }
@@ -84,26 +86,6 @@ public final class MemberDriver
             return List.of();
         }
         return found;
-    }
-
-    /** Anybody can create a directory with this user's name in it. */
-    private static boolean isOwn(final Path directory)
-    {
-        try
-        {
-            final String owner = Files.readAttributes(directory, PosixFileAttributes.class, NOFOLLOW_LINKS)
-                .owner().getName();
-            return Files.isDirectory(directory) && ProcessHandle.current().info().user().orElse(owner).equals(owner);
-        }
-        catch (final UnsupportedOperationException ignore)
-        {
-            // Windows has a directory of temporary files for each user.
-            return Files.isDirectory(directory);
-        }
-        catch (final IOException ignore)
-        {
-            return false;
-        }
     }
 
     /** A cluster id may be negative, so the parts are counted from the end. */

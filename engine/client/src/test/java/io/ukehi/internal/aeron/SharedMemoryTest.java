@@ -1,12 +1,10 @@
 package io.ukehi.internal.aeron;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
-import io.ukehi.internal.shm.DriverDirectory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,18 +46,16 @@ class SharedMemoryTest
     @Test
     void shouldSayNothingWhereThereIsRoom()
     {
-        final String name = DriverDirectory.nameOf(directory.resolve("aeron").toString(), "1");
-        try (DriverDirectory taken = SharedMemory.take(SETTINGS, name, 1, errors::add))
-        {
-            assertEquals(name, taken.name());
-            assertEquals(List.of(), errors);
-        }
+        final String name = directory.resolve("driver").toString();
+        SharedMemory.warnIfShort(SETTINGS, name, name, 1, errors::add);
+        assertEquals(List.of(), errors);
     }
 
     @Test
     void shouldNameTheRemedyWhereThereIsTooLittle()
     {
-        assertNull(SharedMemory.take(SETTINGS, directory.resolve("driver").toString(), PETABYTE, errors::add));
+        final String name = directory.resolve("driver").toString();
+        SharedMemory.warnIfShort(SETTINGS, name, name, PETABYTE, errors::add);
         final String text = errors.get(0).getMessage();
         assertTrue(text.startsWith("member 1 may come to need 1073741") && text.contains("--shm-size"), text);
     }

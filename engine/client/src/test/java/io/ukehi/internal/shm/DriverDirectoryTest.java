@@ -1,10 +1,13 @@
 package io.ukehi.internal.shm;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.OtherUser;
+import io.ukehi.internal.os.FileOwners;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -99,11 +102,51 @@ class DriverDirectoryTest
             DriverDirectory second = DriverDirectory.create(aeron, 1))
         {
             assertNotEquals(first.name(), second.name());
-            Files.createDirectories(Path.of(first.name()));
             DriverDirectory.removeDead(second.name());
             assertTrue(Files.exists(Path.of(first.name())));
-            assertFalse(Files.exists(Path.of(second.name())), "the driver makes it");
+            assertTrue(DriverDirectory.isHidden(second.name()));
         }
         assertEquals(List.of(), files());
+    }
+
+    @Test
+    void shouldTakeAnotherNameAndDeleteNothingWhenAnotherUserHasPlantedFiles() throws IOException
+    {
+        OtherUser.share(memory);
+        final Path own = Files.createDirectory(Path.of(DriverDirectory.nameOf(aeron, "external")));
+        final Path counters = Files.createFile(own.resolve("cnc.dat"));
+        OtherUser.plant(Files.createFile(Path.of(own + ".lock")));
+        final String name = DriverDirectory.nameOf(aeron, "1-0-1");
+        OtherUser.plant(Files.createSymbolicLink(Path.of(name), own));
+        OtherUser.plant(Files.createSymbolicLink(Path.of(name + ".2.lock"), counters));
+        for (int i = 3; i <= 100; i++)
+        {
+            final Path theirs = OtherUser.plant(Files.createDirectory(Path.of(name + "." + i)));
+            OtherUser.plant(Files.createSymbolicLink(theirs.resolve("images"), own));
+        }
+        final List<String> before = files();
+
+        try (DriverDirectory taken = DriverDirectory.open(name, 1))
+        {
+            assertTrue(FileOwners.isOwn(Path.of(taken.name())) && MemberDriver.areOfOneMember(name, taken.name()));
+        }
+        assertTrue(Files.exists(counters));
+        assertEquals(before, files());
+    }
+
+    @Test
+    void shouldKeepAFileThatNoDriverHasWritten() throws IOException
+    {
+        final String name = DriverDirectory.nameOf(aeron, "1-0-1");
+        try (DriverDirectory taken = DriverDirectory.open(name, 1))
+        {
+            Files.createFile(Path.of(taken.name(), "cnc.dat"));
+            Files.createFile(Path.of(taken.name(), "orders.csv"));
+        }
+        try (DriverDirectory taken = DriverDirectory.open(name, 1))
+        {
+            assertEquals(name + ".2", taken.name());
+        }
+        assertArrayEquals(new String[]{"orders.csv"}, new File(name).list());
     }
 }

@@ -1,5 +1,6 @@
 package io.ukehi.internal.archive;
 
+import io.ukehi.internal.os.FileOwners;
 import io.ukehi.internal.os.Platform;
 import java.io.IOException;
 import java.io.InputStream;
@@ -49,7 +50,14 @@ public record FileArchive(Path root) implements ArchiveDirectory
     @Override
     public void create(final String directory) throws IOException
     {
-        create(root.resolve(directory).toAbsolutePath());
+        create(toChange(directory).toAbsolutePath());
+    }
+
+    /** A user who has planted the archive's directory could direct a write or a deletion at other files. */
+    private Path toChange(final String name) throws IOException
+    {
+        FileOwners.refuseIfPlanted(root);
+        return root.resolve(name);
     }
 
     private void create(final Path directory) throws IOException
@@ -89,7 +97,7 @@ public record FileArchive(Path root) implements ArchiveDirectory
     @Override
     public Draft draft(final String name) throws IOException
     {
-        final Path file = root.resolve(name);
+        final Path file = toChange(name);
         Files.deleteIfExists(file);
 
         return new FileDraft(file, FileChannel.open(
@@ -102,7 +110,7 @@ public record FileArchive(Path root) implements ArchiveDirectory
     {
         try
         {
-            Files.deleteIfExists(root.resolve(name));
+            Files.deleteIfExists(toChange(name));
         }
         catch (final DirectoryNotEmptyException ignore)
         {

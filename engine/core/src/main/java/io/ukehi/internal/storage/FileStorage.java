@@ -1,6 +1,7 @@
 package io.ukehi.internal.storage;
 
 import io.ukehi.internal.os.FileErrors;
+import io.ukehi.internal.os.FileOwners;
 import io.ukehi.internal.os.LockedFile;
 import io.ukehi.internal.os.Platform;
 import io.ukehi.log.StorageException;
@@ -58,6 +59,7 @@ public final class FileStorage implements Storage
         LockedFile lock = null;
         try
         {
+            FileOwners.refuseIfPlanted(directory);
             createDurably(directory.toAbsolutePath().normalize());
             lock = LockedFile.create(directory.resolve(LOCK_FILE));
             if (null == lock)

@@ -1,5 +1,6 @@
 package io.ukehi.internal.storage;
 
+import io.ukehi.internal.os.FileErrors;
 import io.ukehi.log.StorageException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +20,7 @@ public final class ReadOnlyStorage implements Storage
     {
         if (!Files.isDirectory(directory))
         {
-            throw new StorageException(directory + " is not a directory");
+            throw new StorageException(FileErrors.unlessBrokenLink(directory, directory + " is not a directory"));
         }
         this.directory = directory;
     }

@@ -9,6 +9,7 @@ import io.ukehi.check.LinearizabilityChecker;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.ClusterStatus;
 import io.ukehi.client.UkehiClient;
+import io.ukehi.internal.aeron.driver.DriverLaunch;
 import io.ukehi.internal.cli.common.ClusterOptions;
 import io.ukehi.internal.cli.common.Output;
 import io.ukehi.internal.cli.trial.ChaosClient;
@@ -146,13 +147,10 @@ final class ChaosCommand implements Callable<Integer>
             DriverDirectory driverDirectory = DriverDirectory.create(
                 CommonContext.getAeronDirectoryName(), 3 * TrialCluster.DRIVER_LENGTH);
             ChaosNetwork network = kinds.contains(ChaosFaults.Kind.PARTITION) ? openNetwork() : null;
-            MediaDriver driver = MediaDriver.launch(new MediaDriver.Context()
-                .aeronDirectoryName(driverDirectory.name())
+            MediaDriver driver = DriverLaunch.launch(new MediaDriver.Context()
                 .threadingMode(ThreadingMode.SHARED)
                 .counterValuesBufferLength(Configuration.COUNTERS_VALUES_BUFFER_LENGTH_MIN)
-                .sharedIdleStrategy(new BackoffIdleStrategy(20, 50, 1_000, 100_000))
-                .dirDeleteOnStart(true)
-                .dirDeleteOnShutdown(true));
+                .sharedIdleStrategy(new BackoffIdleStrategy(20, 50, 1_000, 100_000)), driverDirectory, true);
             TrialCluster cluster = new TrialCluster(
                 nodes, scratch.path(), driver.aeronDirectoryName(), durability, network))
         {

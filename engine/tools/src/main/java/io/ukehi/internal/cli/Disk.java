@@ -1,5 +1,7 @@
 package io.ukehi.internal.cli;
 
+import io.ukehi.internal.os.FileErrors;
+import io.ukehi.internal.os.FileOwners;
 import io.ukehi.internal.os.Platform;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -42,6 +44,15 @@ final class Disk
     static Finding check(final Path directory, final long neededLength, final Predicate<Path> isWritable)
         throws IOException
     {
+        try
+        {
+            FileErrors.refuseBrokenLink(directory);
+            FileOwners.refuseIfPlanted(directory);
+        }
+        catch (final IOException ex)
+        {
+            return Finding.problem(WHAT, ex.getMessage());
+        }
         final Path existing = nearestThatExists(directory);
         if (!Files.isDirectory(existing) || !isWritable.test(existing))
         {

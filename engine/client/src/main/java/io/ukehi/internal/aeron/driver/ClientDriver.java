@@ -6,10 +6,11 @@ import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
 import io.ukehi.internal.aeron.encryption.DriverSecurity;
 import io.ukehi.internal.aeron.socket.DriverSockets;
+import io.ukehi.internal.os.FileErrors;
 import io.ukehi.internal.shm.DriverDirectory;
 import io.ukehi.internal.thread.Sleeper;
+import java.io.IOException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NoOpIdleStrategy;
@@ -71,21 +72,13 @@ public final class ClientDriver implements AutoCloseable
     /** Launches a driver, also after {@link #stop()}. Returns the settings of an Aeron client for it. */
     public Aeron.Context launch()
     {
-        final String obstacle =
-            null == directoryName ? null : NamedDirectory.obstacle(directoryName, LockSupport::parkNanos);
-        if (null != obstacle)
-        {
-            throw new IllegalStateException(obstacle + ". This client starts its own driver: remove " +
-                "ukehi.client.aeron.dir, or name another directory");
-        }
-        final DriverDirectory directory = null == directoryName ?
-            DriverDirectory.create(CommonContext.getAeronDirectoryName(), NEEDED_LENGTH) : null;
         final MediaDriver.Context context = new MediaDriver.Context()
-            .aeronDirectoryName(null == directory ? directoryName : directory.name())
             .counterValuesBufferLength(Configuration.COUNTERS_VALUES_BUFFER_LENGTH_MIN);
+        final DriverSockets sockets = new DriverSockets(hasOtherSockets ? null : driverSleeper).securedBy(security);
         threads = new DriverThreads(false);
-        driver = new EmbeddedDriver(context, directory, null, !hasOtherSockets,
-            new DriverSockets(hasOtherSockets ? null : driverSleeper).securedBy(security), threads);
+        // All commands and replies pass through this memory. If its name is random, no other user needs it.
+        driver = new EmbeddedDriver(
+            context, takeDirectory(), null == directoryName, null, !hasOtherSockets, sockets, threads);
         final Aeron.Context client = EmbeddedDriver.clientContext(driver.directoryName(), threads);
         if (isPolled)
         {
@@ -98,6 +91,21 @@ public final class ClientDriver implements AutoCloseable
                 driverSleeper, driver.errors());
         }
         return client;
+    }
+
+    private DriverDirectory takeDirectory()
+    {
+        try
+        {
+            return null == directoryName ?
+                DriverDirectory.create(CommonContext.getAeronDirectoryName(), NEEDED_LENGTH) :
+                NamedDirectory.take(directoryName);
+        }
+        catch (final IOException ex)
+        {
+            throw new IllegalStateException(FileErrors.explain(ex) + ". This client starts its own driver: remove " +
+                "ukehi.client.aeron.dir, or name another directory");
+        }
     }
 
     private int cycle()

@@ -12,16 +12,15 @@ import io.ukehi.internal.aeron.stream.BrokenStreams;
 import io.ukehi.internal.aeron.version.AeronInternals;
 import io.ukehi.internal.aeron.version.AeronPart;
 import io.ukehi.internal.aeron.version.AeronVersions;
-import io.ukehi.internal.os.Platform;
+import io.ukehi.internal.os.FileErrors;
 import io.ukehi.internal.shm.DriverDirectory;
 import io.ukehi.internal.thread.HelperIdle;
-import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
-import org.agrona.IoUtil;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.AgentRunner;
@@ -62,13 +61,14 @@ public final class EmbeddedDriver implements AutoCloseable
     private volatile boolean isClosing;
 
     /**
-     * @param context   with the name of the directory.
-     * @param directory is closed with the driver, or if the launch fails; null if the application has named it.
+     * @param directory is closed with the driver, or if the launch fails.
+     * @param isHidden  whether no other user may read the driver's files. Security and a group imply that.
      * @param ipcGroup  the Unix group whose users may use the driver; null for none.
      */
     EmbeddedDriver(
         final MediaDriver.Context context,
         final DriverDirectory directory,
+        final boolean isHidden,
         final String ipcGroup,
         final boolean isInvoked,
         final DriverSockets sockets,
@@ -83,12 +83,10 @@ public final class EmbeddedDriver implements AutoCloseable
         {
             sockets.applyTo(sockets.followRoundTrips(context))
                 .threadingMode(isInvoked ? ThreadingMode.INVOKER : ThreadingMode.SHARED)
-                .errorHandler(new BrokenStreams(context))
-                .dirDeleteOnStart(true)
-                .dirDeleteOnShutdown(Platform.CAN_DELETE_MAPPED_FILES);
+                .errorHandler(new BrokenStreams(context));
             final QueuedDriver queued = arrangeThreads(context, isInvoked, sockets, threads);
             final GroupAccess access = null == ipcGroup ? null : new GroupAccess(context, ipcGroup);
-            launched = MediaDriver.launch(context);
+            launched = DriverLaunch.launch(context, directory, isHidden || null != access || null != sockets.security);
             if (isInvoked)
             {
                 sender = null == queued ?
@@ -97,10 +95,6 @@ public final class EmbeddedDriver implements AutoCloseable
             if (null != access)
             {
                 access.open();
-            }
-            else if (null != sockets.security)
-            {
-                DriverDirectory.hide(launched.aeronDirectoryName());
             }
         }
         catch (final Throwable ex)
@@ -159,25 +153,16 @@ public final class EmbeddedDriver implements AutoCloseable
         final ErrorHandler errors,
         final NanoClock clock)
     {
-        final DriverDirectory directory = SharedMemory.take(settings, name, lengthPerPeer, errors);
-        final String takenName = null == directory ? name : directory.name();
-        final String obstacle =
-            settings.isDirectoryOwn() ? null : NamedDirectory.obstacle(takenName, LockSupport::parkNanos);
-        if (null != obstacle)
-        {
-            CloseHelper.quietClose(directory);
-            throw new NetworkException(
-                obstacle + ": name another directory, or set ukehi.driver.mode = EXTERNAL", null);
-        }
+        final DriverDirectory directory = takeDirectory(settings, name, lengthPerPeer);
         try
         {
+            SharedMemory.warnIfShort(settings, name, directory.name(), lengthPerPeer, errors);
             final MediaDriver.Context context = SharedMemory.limit(new MediaDriver.Context(), settings.sessionLimit());
             final long livenessTimeoutNs = Math.max(LIVENESS_TIMEOUT_NS, context.clientLivenessTimeoutNs());
             FileDescriptors.of(settings, clock).limitStreams(context, settings)
                 .clientLivenessTimeoutNs(livenessTimeoutNs)
                 .publicationUnblockTimeoutNs(
                     Math.max(livenessTimeoutNs + SLACK_NS, context.publicationUnblockTimeoutNs()))
-                .aeronDirectoryName(takenName)
                 .sharedIdleStrategy(settings.idleStrategy().get())
                 // Term buffers take no memory before they are used, unless Aeron's own property says otherwise.
                 .termBufferSparseFile(null == System.getProperty(Configuration.TERM_BUFFER_SPARSE_FILE_PROP_NAME) ||
@@ -185,15 +170,41 @@ public final class EmbeddedDriver implements AutoCloseable
                 // The member's budget keeps the shared memory from running out.
                 .lowStorageWarningThreshold(0)
                 .spiesSimulateConnection(false)
-                .warnIfDirectoryExists(false)
                 .errorHandler(errors);
-            return new EmbeddedDriver(context, directory, settings.ipcGroup(), settings.isInvoked(), sockets, threads);
+            return new EmbeddedDriver(
+                context, directory, false, settings.ipcGroup(), settings.isInvoked(), sockets, threads);
         }
         catch (final Exception ex)
         {
-            throw new NetworkException("cannot launch a media driver in " + takenName + " (ukehi.aeron.dir): " +
-                ex.getMessage(), ex);
+            directory.close();
+            throw cannotLaunch(directory.name(), ex);
         }
+    }
+
+    private static DriverDirectory takeDirectory(
+        final DriverSettings settings, final String name, final long lengthPerPeer)
+    {
+        try
+        {
+            return settings.isDirectoryOwn() ?
+                DriverDirectory.open(name, SharedMemory.neededLength(settings, lengthPerPeer)) :
+                NamedDirectory.take(name);
+        }
+        catch (final IOException ex)
+        {
+            throw new NetworkException(FileErrors.explain(ex) +
+                ". Name another directory in ukehi.aeron.dir, or set ukehi.driver.mode = EXTERNAL", null);
+        }
+        catch (final UncheckedIOException ex)
+        {
+            throw cannotLaunch(name, ex);
+        }
+    }
+
+    private static NetworkException cannotLaunch(final String name, final Exception cause)
+    {
+        return new NetworkException(
+            "cannot launch a media driver in " + name + " (ukehi.aeron.dir): " + cause.getMessage(), cause);
     }
 
     /** Settings of an Aeron client for a driver in this process. */
@@ -255,11 +266,7 @@ public final class EmbeddedDriver implements AutoCloseable
     /** For a process that exits without {@link #close()}. Any thread. */
     public void deleteDirectory()
     {
-        if (Platform.CAN_DELETE_MAPPED_FILES)
-        {
-            driver.context().deleteDirectory();
-        }
-        CloseHelper.quietClose(directory);
+        directory.close();
     }
 
     @Override
@@ -267,14 +274,6 @@ public final class EmbeddedDriver implements AutoCloseable
     {
         isClosing = true;
         executor.wake();
-        CloseHelper.closeAll(driver, files, this::deleteUnmappedFiles, directory);
-    }
-
-    private void deleteUnmappedFiles()
-    {
-        if (!Platform.CAN_DELETE_MAPPED_FILES)
-        {
-            IoUtil.delete(new File(directoryName()), true);
-        }
+        CloseHelper.closeAll(driver, files, directory);
     }
 }

@@ -88,16 +88,16 @@ public final class GroupAccess implements LogFactory
         }
     }
 
-    /** After the launch: opens the driver's directory to the group. Clients look at the file of counters first. */
+    /** After the launch: opens the driver's directory to the group, when the files in it are ready. */
     void open()
     {
         files();
-        final Path directory = context.aeronDirectory().toPath();
+        final Path directory = Path.of(context.aeronDirectoryName());
+        give(directory.resolve(CncFileDescriptor.CNC_FILE), group, OF_FILE);
         for (final Path part : List.of(directory.resolve("images"), directory.resolve("publications"), directory))
         {
             give(part, group, OF_DIRECTORY);
         }
-        give(directory.resolve(CncFileDescriptor.CNC_FILE), group, OF_FILE);
     }
 
     /** Aeron's own factory needs what the launch puts into the context. The driver's thread may ask first. */

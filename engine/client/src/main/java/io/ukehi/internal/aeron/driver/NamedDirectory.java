@@ -1,18 +1,20 @@
 package io.ukehi.internal.aeron.driver;
 
-import io.aeron.CncFileDescriptor;
 import io.aeron.CommonContext;
+import io.ukehi.internal.os.FileOwners;
+import io.ukehi.internal.shm.DriverDirectory;
 import java.io.File;
-import java.util.Set;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
-import java.util.stream.Stream;
 
-/** A directory that the user has named for a media driver. A driver deletes all that is in it when it starts. */
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+/** Decides whether a driver may start in a directory that somebody has named, and whether a client may use one. */
 public final class NamedDirectory
 {
-    private static final Set<String> EXPECTED_FILES = Set.of(
-        CncFileDescriptor.CNC_FILE, "publications", "images", "loss-report.dat", "blank.template", "lost+found");
-
     /** Together longer than the second between two heartbeats of a driver. */
     private static final int PAUSES = 30;
     private static final long PAUSE_NS = 50_000_000;
@@ -21,6 +23,23 @@ public final class NamedDirectory
 
     private NamedDirectory()
     {
+    }
+
+    /**
+     * Takes the directory for a new driver. A directory that is refused stays as it is.
+     *
+     * @throws IOException that says why no driver may start there.
+     */
+    public static DriverDirectory take(final String name) throws IOException
+    {
+        FileOwners.refuseIfPlanted(Path.of(name));
+        final String obstacle = obstacle(name, LockSupport::parkNanos);
+        if (null != obstacle)
+        {
+            throw new IOException(obstacle);
+        }
+        // The commands "demo" and "chaos" give their members such names, and may be killed.
+        return DriverDirectory.adopt(name, isAmongUkehisOwn(name));
     }
 
     /**
@@ -34,17 +53,25 @@ public final class NamedDirectory
         {
             return "a media driver runs in " + name + " already";
         }
-        final String foreign = Stream.concat(
-            list(new File(name)).filter(file -> !EXPECTED_FILES.contains(file)),
-            EXPECTED_FILES.stream().flatMap(part -> list(new File(name, part))
-                .filter(file -> !file.endsWith(".logbuffer")).map(file -> part + File.separator + file)))
-            .findAny().orElse(null);
+        final Path foreign = DriverDirectory.findForeign(name);
         return null == foreign ? null : "a media driver would delete the files in " + name + ", such as " + foreign;
     }
 
-    private static Stream<String> list(final File directory)
+    private static boolean isAmongUkehisOwn(final String name)
     {
-        return Stream.ofNullable(directory.list()).flatMap(Stream::of);
+        return new File(name).getName().startsWith(
+            DriverDirectory.nameOf(new File(CommonContext.getAeronDirectoryName()).getName(), ""));
+    }
+
+    /**
+     * Whether another user has created a directory whose name says that it is this user's: Aeron's default directory,
+     * or one that Ukehi derives from it. A client finds these by itself, so nobody has chosen to trust their owner.
+     */
+    public static boolean isPlanted(final String name)
+    {
+        final Path path = Path.of(name);
+        return (!isChosen(name) || isAmongUkehisOwn(name)) &&
+            Files.exists(path, NOFOLLOW_LINKS) && !FileOwners.isOwn(path);
     }
 
     /** Whether the user has chosen a directory, and not just left Aeron's default. */
@@ -63,6 +90,11 @@ public final class NamedDirectory
     /** Why this process can use no driver in a directory; null if one has lately shown that it runs there. */
     public static String absence(final String name)
     {
+        if (isPlanted(name))
+        {
+            return name + " has this user's name, but belongs to another user. To use a media driver of another " +
+                "user, give it another directory, and name that";
+        }
         if (isDenied(name))
         {
             return "the file permissions deny this user the media driver in " + name + ". Set ukehi.ipc.group of " +

@@ -4,6 +4,8 @@ import io.aeron.Aeron;
 import io.aeron.cluster.service.ClusteredService;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
+import io.ukehi.internal.aeron.driver.DriverLaunch;
+import io.ukehi.internal.shm.DriverDirectory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -116,11 +118,11 @@ public final class ServiceCheck
     {
         final ErrorHandler errors = error -> findings.add(
             Verdict.CLIENT, error.getClass(), "the media driver reports: " + error.getMessage(), null);
-        try (MediaDriver driver = MediaDriver.launch(new MediaDriver.Context()
-            .aeronDirectoryName(observations.directory.resolve("driver").toString()).errorHandler(errors)
-            .threadingMode(ThreadingMode.SHARED).sharedIdleStrategy(new SleepingMillisIdleStrategy(1))
-            .termBufferSparseFile(true).clientLivenessTimeoutNs(LIVENESS_TIMEOUT.toNanos())
-            .publicationUnblockTimeoutNs(2 * LIVENESS_TIMEOUT.toNanos())))
+        try (DriverDirectory files = DriverDirectory.adopt(observations.directory.resolve("driver").toString(), false);
+            MediaDriver driver = DriverLaunch.launch(new MediaDriver.Context().errorHandler(errors)
+                .threadingMode(ThreadingMode.SHARED).sharedIdleStrategy(new SleepingMillisIdleStrategy(1))
+                .termBufferSparseFile(true).clientLivenessTimeoutNs(LIVENESS_TIMEOUT.toNanos())
+                .publicationUnblockTimeoutNs(2 * LIVENESS_TIMEOUT.toNanos()), files, true))
         {
             final Aeron aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName())
                 .driverTimeoutMs(LIVENESS_TIMEOUT.toMillis()).errorHandler(errors));

@@ -1,12 +1,12 @@
 package io.ukehi.internal.cli.bridge;
 
+import io.ukehi.internal.os.OwnDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.agrona.IoUtil;
 
 /** The temporary directory of a check. It may have copies of production state, so it must not outlive the process. */
 final class TemporaryDirectory implements AutoCloseable
@@ -41,13 +41,13 @@ final class TemporaryDirectory implements AutoCloseable
         {
             Thread.currentThread().interrupt();
         }
-        IoUtil.delete(path.toFile(), true);
+        OwnDirectory.delete(path);
     }
 
     @Override
     public void close()
     {
-        IoUtil.delete(path.toFile(), true);
+        OwnDirectory.delete(path);
         closed.countDown();
         try
         {

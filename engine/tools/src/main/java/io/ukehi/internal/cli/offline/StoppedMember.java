@@ -2,6 +2,7 @@ package io.ukehi.internal.cli.offline;
 
 import io.ukehi.internal.cli.common.Output;
 import io.ukehi.internal.log.IdentityFile;
+import io.ukehi.internal.os.FileErrors;
 import io.ukehi.internal.storage.FileStorage;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -31,7 +32,8 @@ final class StoppedMember
     {
         if (!Files.exists(directory.resolve(IdentityFile.FILE_NAME)))
         {
-            throw new IllegalStateException(directory + " is no data directory of a member");
+            throw new IllegalStateException(
+                FileErrors.unlessBrokenLink(directory, directory + " is no data directory of a member"));
         }
         output.explain();
         return FileStorage.open(directory);

@@ -1,6 +1,7 @@
 package io.ukehi.internal.cli.offline;
 
 import io.ukehi.internal.cli.common.MissingClass;
+import io.ukehi.internal.os.OwnDirectory;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.statemachine.StateMachine;
 import java.io.IOException;
@@ -21,7 +22,6 @@ import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import java.util.zip.ZipException;
 import org.agrona.CloseHelper;
-import org.agrona.IoUtil;
 import picocli.CommandLine.Option;
 
 /** The options that name a user's state machine, and the class loader that it needs. */
@@ -192,7 +192,7 @@ final class UserMachine implements AutoCloseable
         }
         if (null != scratch)
         {
-            IoUtil.delete(scratch.toFile(), true);
+            OwnDirectory.delete(scratch);
         }
     }
 }

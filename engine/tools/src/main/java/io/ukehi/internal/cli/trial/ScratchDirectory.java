@@ -1,17 +1,18 @@
 package io.ukehi.internal.cli.trial;
 
+import io.ukehi.internal.os.FileOwners;
 import io.ukehi.internal.os.LockedFile;
+import io.ukehi.internal.os.OwnDirectory;
 import java.io.IOException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.agrona.IoUtil;
 
 /**
  * A directory for temporary clusters. The user names it and the command empties it. So it deletes only files that an
- * earlier command of this kind has left, which the lock file shows, and never those of a command that still runs.
+ * earlier command of this kind has left, which its lock file shows, and never those of a command that still runs.
  */
 public final class ScratchDirectory implements AutoCloseable
 {
@@ -34,6 +35,7 @@ public final class ScratchDirectory implements AutoCloseable
      */
     public static ScratchDirectory open(final Path path) throws IOException
     {
+        FileOwners.refuseIfPlanted(path);
         if (Files.exists(path) && !Files.isDirectory(path))
         {
             throw new IllegalStateException("--directory: " + path + " is a file: name an empty or a new directory");
@@ -61,7 +63,7 @@ public final class ScratchDirectory implements AutoCloseable
             return false;
         }
         final List<Path> files = list(path);
-        return files.isEmpty() || files.contains(path.resolve(LOCK_FILE));
+        return files.isEmpty() || FileOwners.isOwn(path.resolve(LOCK_FILE));
     }
 
     private static List<Path> list(final Path path) throws IOException
@@ -77,9 +79,9 @@ public final class ScratchDirectory implements AutoCloseable
     {
         for (final Path file : list(path))
         {
-            if (!file.endsWith(LOCK_FILE))
+            if (!file.endsWith(LOCK_FILE) && !OwnDirectory.delete(file))
             {
-                IoUtil.delete(file.toFile(), false);
+                throw new IOException("cannot delete " + file + ", which has files of another user, or in use");
             }
         }
     }

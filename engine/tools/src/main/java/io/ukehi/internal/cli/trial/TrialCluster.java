@@ -1,9 +1,9 @@
 package io.ukehi.internal.cli.trial;
 
 import io.ukehi.internal.os.FreePorts;
+import io.ukehi.internal.os.OwnDirectory;
 import io.ukehi.internal.shm.DriverDirectory;
 import io.ukehi.log.Durability;
-import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.agrona.IoUtil;
 
 /**
  * Members of a cluster on this machine, numbered from 1. Each is a process, {@code ukehi node} with a settings file. It
@@ -244,7 +243,7 @@ public final class TrialCluster implements AutoCloseable
             {
                 kill(id);
             }
-            IoUtil.delete(new File(aeronDirectory(id)), true);
+            OwnDirectory.delete(Path.of(aeronDirectory(id)));
         }
         DriverDirectory.removeDead(driverDirectory);
     }

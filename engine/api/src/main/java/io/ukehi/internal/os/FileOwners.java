@@ -1,0 +1,131 @@
+package io.ukehi.internal.os;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+/**
+ * Tells this user's files from those that another user has planted. Anybody can create any name in a directory such
+ * as {@code /tmp} or {@code /dev/shm}, so a name there proves nothing. Windows gives each user a directory of temporary
+ * files, and there all files count as this user's. Any thread.
+ */
+public final class FileOwners
+{
+    private static final int MAX_LINKS = 40;
+    private static final int ROOT = 0;
+    /** The sticky bit, and the right of all users to write. */
+    private static final int SHARED_MODE = 0b1_000_000_010;
+    private static final String UID = "unix:uid";
+
+    /** Null until it is needed. */
+    private static volatile Integer ownUid;
+
+    private FileOwners()
+    {
+    }
+
+    /** Whether a file exists, and belongs to the user of this process. A link stands for itself. */
+    public static boolean isOwn(final Path file)
+    {
+        try
+        {
+            return hasOwners(file) ? ownUid() == uidOf(file) : Files.exists(file, NOFOLLOW_LINKS);
+        }
+        catch (final IOException ignore)
+        {
+            return false;
+        }
+    }
+
+    /**
+     * Throws if another user controls where a path leads, because that user has created one of its parts in a directory
+     * to which all may write. Parts that do not exist yet are no obstacle, so check again after creating them.
+     */
+    public static void refuseIfPlanted(final Path path) throws IOException
+    {
+        Path rest = path.toAbsolutePath();
+        Path reached = rest.getRoot();
+        for (int i = 0, links = 0; i < rest.getNameCount() && links < MAX_LINKS; i++)
+        {
+            // No part of it is a link, so ".." means its parent.
+            reached = reached.resolve(rest.getName(i)).normalize();
+            refuseIfNamePlanted(reached);
+            if (Files.isSymbolicLink(reached))
+            {
+                final Path target = reached.resolveSibling(Files.readSymbolicLink(reached));
+                rest = i + 1 < rest.getNameCount() ? target.resolve(rest.subpath(i + 1, rest.getNameCount())) : target;
+                reached = rest.getRoot();
+                i = -1;
+                links++;
+            }
+        }
+    }
+
+    /** As {@link #refuseIfPlanted}, for only the last part of an absolute path. */
+    static void refuseIfNamePlanted(final Path file) throws IOException
+    {
+        final Path directory = file.getParent();
+        if (!hasOwners(file) || null == directory || !Files.exists(file, NOFOLLOW_LINKS) ||
+            SHARED_MODE != ((int)Files.getAttribute(directory, "unix:mode") & SHARED_MODE))
+        {
+            return;
+        }
+        final int owner = uidOf(file);
+        if (ROOT != owner && ownUid() != owner && (int)Files.getAttribute(directory, UID) != owner)
+        {
+            throw new IOException(file + " belongs to another user, in a directory to which all may write: choose " +
+                "another name, or run as " + Files.getOwner(file, NOFOLLOW_LINKS).getName());
+        }
+    }
+
+    private static boolean hasOwners(final Path file)
+    {
+        return file.getFileSystem().supportedFileAttributeViews().contains("unix");
+    }
+
+    private static int uidOf(final Path file) throws IOException
+    {
+        return (int)Files.getAttribute(file, UID, NOFOLLOW_LINKS);
+    }
+
+    private static int ownUid() throws IOException
+    {
+        if (null == ownUid)
+        {
+            ownUid = readOwnUid();
+        }
+        return ownUid;
+    }
+
+    /**
+     * A user's name is no help: a container may have none, and a property can change it. The owner of
+     * {@code /proc/self} is root if {@code java} has capabilities.
+     */
+    private static int readOwnUid() throws IOException
+    {
+        final Path status = Path.of("/proc/self/status");
+        if (Platform.IS_LINUX && Files.isReadable(status))
+        {
+            for (final String line : Files.readAllLines(status, StandardCharsets.ISO_8859_1))
+            {
+                if (line.startsWith("Uid:"))
+                {
+                    // The last of the four ids is the one that new files get.
+                    return Integer.parseUnsignedInt(line.strip().split("\\s+")[4]);
+                }
+            }
+        }
+        final Path probe = Files.createTempFile("ukehi-owner", null);
+        try
+        {
+            return uidOf(probe);
+        }
+        finally
+        {
+            Files.delete(probe);
+        }
+    }
+}
