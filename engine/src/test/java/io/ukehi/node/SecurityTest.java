@@ -229,6 +229,35 @@ class SecurityTest
 
     @Test
     @Tag("long")
+    void shouldRemoveNoSenderForAnAdministratorWhoWasLoweredDuringItsSession() throws Exception
+    {
+        start(1, this::secure);
+        UkehiClient.connect(client("shop").sender("till")).close();
+        final UkehiClient ops = own(UkehiClient.connect(client("ops")));
+        final long sessionId = ops.sessionId();
+        Pki.put(pki.of("host1").resolve("roles"), "ops write\n");
+        await(() -> AdminOutcome.INVALID == ops.takeSnapshot(1, TIMEOUT));
+
+        assertEquals(AdminOutcome.INVALID, ops.removeSender("till").outcome());
+        assertEquals(1, ops.senders(TIMEOUT).size());
+        new KvClient(ops).put("a", "1");
+        assertEquals(sessionId, ops.sessionId());
+    }
+
+    @Test
+    @Tag("long")
+    void shouldNotUseTheDriverOfAMemberWithoutSecurityWhenTheClientHasACertificate() throws Exception
+    {
+        final UkehiNode plain = start(1, context -> context);
+        final String said = assertThrows(RuntimeException.class, () -> UkehiClient.connect(
+            new ClientContext().endpoints("1=ipc").securityDirectoryName(pki.of("host1").toString())
+            .aeronDirectoryName(plain.context().aeronDirectoryName()).connectTimeout(Duration.ofSeconds(2))))
+            .getMessage();
+        assertTrue(said.contains("has no security"), said);
+    }
+
+    @Test
+    @Tag("long")
     void shouldServeANodesOwnClientWithoutIpc() throws Exception
     {
         final UkehiNode leader = start(3, context -> secure(context).ipcIngress(false));

@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ukehi.Await;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
+import io.ukehi.internal.security.Pki;
 import io.ukehi.internal.thread.HelperIdle;
 import io.ukehi.kv.KvClient;
+import io.ukehi.statemachine.ClientIdentity;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.StateMachine;
@@ -19,6 +21,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes that sleep until there is work, as they do by default. */
 class WaitingNodeTest
@@ -30,13 +34,22 @@ class WaitingNodeTest
     @TempDir
     private Path directory;
 
+    private TestCluster start(final int size, final boolean isSecured) throws Exception
+    {
+        final String certificates =
+            isSecured ? new Pki(directory.resolve("pki")).issue("member", ClientIdentity.Role.MEMBER).toString() : null;
+        return new TestCluster(directory, size)
+            .settings(context -> context.securityDirectoryName(certificates)).start();
+    }
+
     @Tag("long")
-    @Test
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
     @Tag("cluster")
     @Timeout(120)
-    void shouldSleepWhileThereIsNothingToDo() throws Exception
+    void shouldSleepWhileThereIsNothingToDo(final boolean isSecured) throws Exception
     {
-        try (TestCluster cluster = new TestCluster(directory, 3).start())
+        try (TestCluster cluster = start(3, isSecured))
         {
             assertTrue(TestCluster.put(cluster.awaitLeader(), "a", "1").isCommitted());
             for (int id = 1; id <= cluster.size(); id++)
@@ -96,12 +109,13 @@ class WaitingNodeTest
 
     /** What an idle client may want, it says by ringing. */
     @Tag("long")
-    @Test
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
     @Tag("cluster")
     @Timeout(120)
-    void shouldSleepWhileAClientByIpcWantsNothing() throws Exception
+    void shouldSleepWhileAClientByIpcWantsNothing(final boolean isSecured) throws Exception
     {
-        try (TestCluster cluster = new TestCluster(directory, 1).start())
+        try (TestCluster cluster = start(1, isSecured))
         {
             final UkehiNode node = cluster.awaitLeader();
             try (UkehiClient client = UkehiClient.connect(new ClientContext().endpoints("1=ipc")

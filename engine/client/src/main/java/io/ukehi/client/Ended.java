@@ -14,6 +14,8 @@ import io.ukehi.once.Settlement;
  */
 record Ended(ReplyCode code, long index, long token, byte[] reply)
 {
+    static final AdminAnswer NOT_ADMIN = new AdminAnswer(AdminCode.INVALID, "to remove a sender needs the role admin");
+
     CommandReply command()
     {
         checkApplied();
@@ -45,7 +47,7 @@ record Ended(ReplyCode code, long index, long token, byte[] reply)
             case NO_SUCH_NAME -> new AdminAnswer(AdminCode.NO_SUCH_MEMBER, "there is no sender '" + name + "'");
             case HELD -> new AdminAnswer(AdminCode.BUSY,
                 "the holder of '" + name + "' still has a session: stop that process, and wait for the session's end");
-            default -> new AdminAnswer(AdminCode.INVALID, "to remove a sender needs the role admin");
+            default -> NOT_ADMIN;
         };
     }
 

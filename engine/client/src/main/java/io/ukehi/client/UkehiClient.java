@@ -873,7 +873,12 @@ public final class UkehiClient implements AutoCloseable
      */
     public AdminAnswer removeSender(final String name)
     {
-        return calls.request(CommandHead.removing(name), new byte[0]).removal(name);
+        final AdminAnswer answer = calls.request(CommandHead.removing(name), new byte[0]).removal(name);
+        // The leader takes the name out of the request if the client has lost the role during its session.
+        final boolean isRefused = AdminOutcome.NO_SUCH_MEMBER == answer.outcome() &&
+            null != core.transport.port.keyProblems() &&
+            operator.senders(core.messageTimeoutNs).stream().anyMatch(sender -> name.equals(sender.name()));
+        return isRefused ? Ended.NOT_ADMIN : answer;
     }
 
     /**

@@ -14,6 +14,9 @@ import org.agrona.concurrent.status.CountersReader;
 /** The sleeping side of the {@link Doorbell}. Owned by the thread that sleeps. */
 public final class Bell implements AutoCloseable
 {
+    /** Any user of the machine can ring, and a flood must not hold up the thread's other work. */
+    static final int MAX_RINGS = 64;
+
     private final Sleeper sleeper;
     private final LongConsumer onRing;
     private final ByteBuffer datagram = ByteBuffer.allocateDirect(Doorbell.RING_LENGTH).order(LITTLE_ENDIAN);
@@ -88,12 +91,12 @@ public final class Bell implements AutoCloseable
         }
     }
 
-    /** Takes the rings that have come. The sleeper does that by itself when they wake it. */
+    /** Takes some of the rings that have come. The sleeper does that by itself when they wake it. */
     public void read()
     {
         try
         {
-            while (null != socket.receive(datagram.clear()))
+            for (int i = 0; i < MAX_RINGS && null != socket.receive(datagram.clear()); i++)
             {
                 if (Doorbell.RING_LENGTH == datagram.position())
                 {

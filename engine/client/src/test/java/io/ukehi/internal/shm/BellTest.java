@@ -12,6 +12,7 @@ import java.nio.channels.DatagramChannel;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 import org.agrona.concurrent.status.CountersManager;
@@ -64,6 +65,25 @@ class BellTest
         counter.set(1);
         bell.onSleep();
         assertEquals(1, counter.get());
+    }
+
+    @Test
+    void shouldReturnFromAFloodOfRings()
+    {
+        final AtomicInteger count = new AtomicInteger();
+        final LongConsumer ringAgain = id ->
+        {
+            if (count.incrementAndGet() <= Bell.MAX_RINGS)
+            {
+                ring((int)counter.get());
+            }
+        };
+        try (Bell flooded = new Bell(sleeper, ringAgain, counters, counter.id()))
+        {
+            ring((int)counter.get());
+            flooded.read();
+        }
+        assertTrue(count.get() <= Bell.MAX_RINGS);
     }
 
     /** Each handover may fall into any moment around a sleep. One that is missed is never seen. */

@@ -8,6 +8,7 @@ import io.ukehi.codecs.client.CommandRecordEncoder;
 import io.ukehi.codecs.client.ConnectCode;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
+import io.ukehi.codecs.entry.SessionCommandEntryDecoder;
 import io.ukehi.internal.aeron.encryption.Caller;
 import io.ukehi.internal.aeron.encryption.DriverSecurity;
 import io.ukehi.internal.aeron.stream.DropReason;
@@ -15,6 +16,7 @@ import io.ukehi.internal.connection.MessageAssembler;
 import io.ukehi.statemachine.ClientIdentity;
 import io.ukehi.statemachine.ClientIdentity.Role;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Takes the messages that clients send to a {@link ClientFrontend}. It checks the sender's rights, finds its
@@ -132,7 +134,7 @@ final class ClientDispatcher implements MessageAssembler.Receiver
                     client.outbox.failureCodes.onRejectable(request.correlationId, request.correlationId);
                 }
                 final ReplyCode code = request.length - IDS_LENGTH > maxCommandLength ?
-                    ReplyCode.REJECTED_TOO_LARGE : to.onCommand(request);
+                    ReplyCode.REJECTED_TOO_LARGE : onCommand(to, request);
                 client.waitingSequence = ClientHandler.COMMAND_LATER == code ? request.correlationId : 0;
                 if (ClientHandler.COMMAND_LATER == code)
                 {
@@ -150,6 +152,35 @@ final class ClientDispatcher implements MessageAssembler.Receiver
         }
         client.waitingSequence = 0;
         return true;
+    }
+
+    /**
+     * The log decides about the removal of a sender by the role with which the session was opened, and the file of
+     * roles may have lowered that since. A refusal would leave a gap in the session's commands. So such a request goes
+     * on with a name that no sender can have, which removes nothing in any release.
+     */
+    private ReplyCode onCommand(final ClientHandler to, final ClientRequest request)
+    {
+        final int headLength = SessionCommandEntryDecoder.BLOCK_LENGTH;
+        if (CommandKind.REMOVE_SENDER.value() != request.kind || null == security || caller.may(Role.ADMIN) ||
+            request.length <= headLength)
+        {
+            return to.onCommand(request);
+        }
+        security.onForbidden(caller.identity(), Role.ADMIN);
+        final DirectBuffer message = request.buffer;
+        final UnsafeBuffer harmless = new UnsafeBuffer(new byte[headLength + 1]);
+        harmless.putBytes(0, message, request.offset, headLength);
+        harmless.putByte(headLength, (byte)'?');
+        try
+        {
+            return to.onCommand(request.payload(harmless, 0, harmless.capacity()));
+        }
+        finally
+        {
+            // The adapter reads the next command from it.
+            request.buffer = message;
+        }
     }
 
     /** The connection of a request; null if it needs none and was handled here, or if it has none or is not allowed. */

@@ -2,13 +2,12 @@ package io.ukehi.internal.aeron.encryption;
 
 import io.aeron.CommonContext;
 import io.aeron.driver.Configuration;
+import io.aeron.driver.FlowControl;
 import io.aeron.driver.FlowControlSupplier;
 import io.aeron.driver.MediaDriver;
-import io.aeron.driver.UnicastFlowControl;
 import io.aeron.driver.media.UdpChannel;
 import io.ukehi.internal.aeron.NetworkException;
 import io.ukehi.internal.aeron.stream.DropReason;
-import io.ukehi.internal.aeron.stream.StreamKey;
 import io.ukehi.internal.security.Credentials;
 import io.ukehi.internal.security.DatagramKey;
 import io.ukehi.internal.security.KeyLink;
@@ -23,17 +22,29 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 import org.agrona.collections.Long2LongHashMap;
-import org.agrona.concurrent.status.CountersManager;
 
 /**
  * The security of a member or a client: its keys, a member's TCP ports, and what the endpoints of its media driver
  * share. It outlives a driver that is launched again. With security off there is none.
+ * <p>
+ * Security changes only these things in a driver. {@code NetworkPathTest} and {@code WaitingNodeTest} check that loss,
+ * sleeping and batching stay as they are.
+ * <pre>
+ *   the MTU                    is shorter by what sealing adds, so that no datagram gets longer
+ *   flow control               is wrapped for answers to clients ({@link AnswerStream}), and never replaced
+ *   sockets for sending        seal each datagram, and open status messages and NAKs ({@link SealedSends})
+ *   batches of datagrams       wait in buffers of their own, and not in the term buffer ({@link AnswerBatches})
+ *   sockets for receiving      open each datagram, and check who owns its stream ({@link SealedReceives})
+ *   channels                   have one endpoint and no control address
+ *   the driver's directory     is closed to other users
+ * </pre>
  */
 public final class DriverSecurity implements AutoCloseable
 {
@@ -138,7 +149,7 @@ public final class DriverSecurity implements AutoCloseable
             new InetSocketAddress(InetAddress.getLoopbackAddress(), own.getPort()) : own;
     }
 
-    /** Before a driver is launched. */
+    /** Before a driver is launched, and after its context has got its flow control. */
     public void applyTo(final MediaDriver.Context context)
     {
         for (final String property : BYPASSES)
@@ -156,47 +167,14 @@ public final class DriverSecurity implements AutoCloseable
         // No datagram gets longer than without security.
         context.mtuLength(context.mtuLength() - DatagramKey.OVERHEAD);
         answers.clear();
-        final FlowControlSupplier aerons = Configuration.unicastFlowControlSupplier();
+        final FlowControlSupplier plain = Objects.requireNonNullElseGet(
+            context.unicastFlowControlSupplier(), Configuration::unicastFlowControlSupplier);
         context.unicastFlowControlSupplier((channel, streamId, registrationId) ->
         {
+            final FlowControl control = plain.newInstance(channel, streamId, registrationId);
             final Long process = Caller.processOf(channel.channelUri().get(CommonContext.ALIAS_PARAM_NAME));
-            return null == process ? aerons.newInstance(channel, streamId, registrationId) : new Answer(process);
+            return null == process ? control : new AnswerStream(control, answers, process);
         });
-    }
-
-    /** Publications to one address share an endpoint. Aeron shows the channel of each one only to its flow control. */
-    private final class Answer extends UnicastFlowControl
-    {
-        private final long process;
-        private long stream;
-
-        Answer(final long process)
-        {
-            this.process = process;
-        }
-
-        @Override
-        public void initialize(
-            final MediaDriver.Context context,
-            final CountersManager counters,
-            final UdpChannel channel,
-            final int streamId,
-            final int sessionId,
-            final long registrationId,
-            final int initialTermId,
-            final int termLength)
-        {
-            super.initialize(
-                context, counters, channel, streamId, sessionId, registrationId, initialTermId, termLength);
-            stream = StreamKey.of(sessionId, streamId);
-            answers.put(stream, process);
-        }
-
-        @Override
-        public void close()
-        {
-            answers.remove(stream);
-        }
     }
 
     /** Refuses the channels whose datagrams would not pass the endpoints, or go to several processes. */

@@ -5,6 +5,7 @@ import io.aeron.driver.MediaDriver;
 import io.aeron.driver.NetworkPublication;
 import io.aeron.driver.media.SendChannelEndpoint;
 import io.aeron.driver.media.UdpChannel;
+import io.aeron.driver.status.SystemCounterDescriptor;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
@@ -41,6 +42,7 @@ public final class SendEndpoint extends SendChannelEndpoint
     private final DriverSockets sockets;
     private final CachedNanoClock clock;
     private final ReadPace pace;
+    private final AtomicCounter invalidPackets;
     private final DataHeaderFlyweight frame = new DataHeaderFlyweight();
     /** Null if each datagram takes a system call of its own. */
     private GatheringSocket gathering;
@@ -58,6 +60,7 @@ public final class SendEndpoint extends SendChannelEndpoint
         this.sockets = sockets;
         clock = context.senderCachedNanoClock();
         pace = new ReadPace(SILENCE_SHIFT, MAX_INTERVAL_NS, clock.nanoTime());
+        invalidPackets = context.systemCounters().get(SystemCounterDescriptor.INVALID_PACKETS);
         sealed = null == sockets.security ? null : new SealedSends(sockets.security, channel, this::toSocket);
     }
 
@@ -181,6 +184,12 @@ public final class SendEndpoint extends SendChannelEndpoint
     public void onNakMessage(
         final NakFlyweight message, final UnsafeBuffer buffer, final int length, final InetSocketAddress from)
     {
+        // Aeron 1.51 would read a frame at any offset, and the fields of a short request from an earlier datagram.
+        if (length < NakFlyweight.HEADER_LENGTH || 0 != message.termOffset() % FrameDescriptor.FRAME_ALIGNMENT)
+        {
+            invalidPackets.increment();
+            return;
+        }
         sockets.probes.onRequest(message, clock.nanoTime());
         super.onNakMessage(message, buffer, length, from);
     }

@@ -233,7 +233,7 @@ class DriverSocketsTest
     @Test
     void shouldSendAgainSoonWhatWasLost() throws Exception
     {
-        try (Relay relay = new Relay(PORT);
+        try (Relay relay = new Relay(0, PORT);
             ExclusivePublication relayed = aeron.addExclusivePublication(
                 "aeron:udp?endpoint=localhost:" + relay.port(), 1))
         {

@@ -3,6 +3,7 @@ package io.ukehi.internal.aeron.socket;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.aeron.Aeron;
 import io.aeron.CommonContext;
@@ -10,44 +11,80 @@ import io.aeron.ExclusivePublication;
 import io.aeron.FragmentAssembler;
 import io.aeron.Subscription;
 import io.aeron.driver.MediaDriver;
+import io.aeron.driver.SendChannelEndpointSupplier;
 import io.aeron.driver.ThreadingMode;
+import io.aeron.driver.media.SendChannelEndpoint;
 import io.aeron.driver.status.SystemCounterDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
-import io.aeron.protocol.HeaderFlyweight;
+import io.aeron.protocol.NakFlyweight;
+import io.aeron.protocol.SetupFlyweight;
+import io.ukehi.internal.aeron.encryption.Caller;
+import io.ukehi.internal.aeron.encryption.DriverSecurity;
 import io.ukehi.internal.aeron.stream.AsyncPublication;
 import io.ukehi.internal.aeron.version.AeronInternals;
+import io.ukehi.internal.os.FreePorts;
+import io.ukehi.internal.security.DatagramKey;
+import io.ukehi.internal.security.Pki;
 import io.ukehi.internal.thread.Sleeper;
+import io.ukehi.statemachine.ClientIdentity.Role;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.UnaryOperator;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Two media drivers with real sockets. One thread runs both, and their time passes only with their cycles. */
+/**
+ * Two media drivers with real sockets. One thread runs both, and their time passes only with their cycles. Security
+ * must change nothing that these tests see, so they run with it too.
+ */
+@ParameterizedClass
+@EnumSource(NetworkPathTest.Link.class)
 @EnabledOnOs(OS.LINUX)
 @Timeout(60)
 class NetworkPathTest
 {
+    /** A member seals its answers to a client in another way than its messages to a member. */
+    enum Link
+    {
+        PLAIN, SEALED_TO_MEMBER, SEALED_TO_CLIENT
+    }
+
+    /** Length of a full datagram. */
     private static final int MTU = 1408;
     private static final int[] MTUS = {512, 1024, 1344, MTU, 4096, 8192, 16384, 65504};
+    private static final int[] SEALED_MTUS = {512, MTU, 65504};
     private static final int TERM_LENGTH = 512 * 1024;
     private static final int MESSAGES = 400;
     private static final long CYCLE_NS = 10_000;
     private static final long MS = 1_000_000;
     private static final long LONG_SLEEP_MS = 30;
+
+    @TempDir
+    private static Path certificates;
+    @Parameter
+    private Link link;
 
     private final Random random = new Random(1);
     private final List<Throwable> errors = new ArrayList<>();
@@ -59,12 +96,25 @@ class NetworkPathTest
         assertArrayEquals(inFlight.poll(), bytes);
     });
     private long nowNs = 1;
+    /** Null without security. That of the receiver outlives its driver. */
+    private DriverSecurity senderSecurity;
+    private DriverSecurity receiverSecurity;
+    /** Makes the sender's channel that of an answer to a client. */
+    private UnaryOperator<String> addressed = UnaryOperator.identity();
     private End sender;
     private End receiver;
     private Relay relay;
     private int port;
     private Subscription subscription;
     private ExclusivePublication publication;
+
+    @BeforeAll
+    static void makeCertificates() throws Exception
+    {
+        final Pki pki = new Pki(certificates);
+        pki.issue(Role.MEMBER.name(), Role.MEMBER);
+        pki.issue(Role.WRITE.name(), Role.WRITE);
+    }
 
     private static MediaDriver.Context withOneThread()
     {
@@ -89,14 +139,21 @@ class NetworkPathTest
         private final MediaDriver driver;
         private final DriverSockets invoked;
         private final Aeron aeron;
+        private final List<SendChannelEndpoint> endpoints = new ArrayList<>();
 
-        End(final boolean isOffloading)
+        End(final boolean isOffloading, final DriverSecurity security)
         {
-            final DriverSockets sockets = new DriverSockets(sleeper, isOffloading);
-            driver = MediaDriver.launch(sockets.applyTo(sockets.followRoundTrips(withOneThread())
+            final DriverSockets sockets = new DriverSockets(sleeper, isOffloading).securedBy(security);
+            final MediaDriver.Context context = sockets.applyTo(sockets.followRoundTrips(withOneThread())
                 .aeronDirectoryName(CommonContext.generateRandomDirName()).nanoClock(() -> nowNs)
                 .threadingMode(ThreadingMode.INVOKER).errorHandler(errors::add)
-                .publicationTermBufferLength(TERM_LENGTH).dirDeleteOnShutdown(true)));
+                .publicationTermBufferLength(TERM_LENGTH).dirDeleteOnShutdown(true));
+            final SendChannelEndpointSupplier ours = context.sendChannelEndpointSupplier();
+            driver = MediaDriver.launch(context.sendChannelEndpointSupplier((channel, status, ctx) ->
+            {
+                endpoints.add(ours.newInstance(channel, status, ctx));
+                return endpoints.getLast();
+            }));
             invoked = sockets.invokedBy(driver.sharedAgentInvoker());
             aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName())
                 .nanoClock(() -> nowNs).errorHandler(errors::add)
@@ -130,21 +187,85 @@ class NetworkPathTest
 
     private void launch(final boolean isSplitting, final boolean isJoining) throws IOException
     {
-        sender = new End(isSplitting);
-        receiver = new End(isJoining);
-        subscription = receiver.aeron.addSubscription("aeron:udp?endpoint=127.0.0.1:0", 1);
+        final int[] ports = FreePorts.pick(4);
+        port = ports[0];
+        relay = new Relay(ports[1], port);
+        if (Link.PLAIN != link)
+        {
+            // Key exchanges run on threads of their own, and compare the drivers' time with the real one.
+            nowNs = System.nanoTime();
+            senderSecurity = securityOf(Role.MEMBER);
+            senderSecurity.listen(local(ports[2]), local(ports[3]));
+            receiverSecurity = securityOf(Link.SEALED_TO_MEMBER == link ? Role.MEMBER : Role.WRITE);
+        }
+        if (Link.SEALED_TO_MEMBER == link)
+        {
+            // The sender asks for keys where it sends: at the relay, or directly.
+            receiverSecurity.listen(local(relay.port()), local(port));
+        }
+        sender = new End(isSplitting, senderSecurity);
+        receiver = new End(isJoining, receiverSecurity);
+        subscription = receiver.aeron.addSubscription("aeron:udp?endpoint=127.0.0.1:" + port, 1);
         receiver.run();
-        port = Integer.parseInt(subscription.resolvedEndpoint().split(":")[1]);
-        relay = new Relay(port);
+        if (Link.SEALED_TO_CLIENT == link)
+        {
+            final Caller client = introduceClient(ports[3]);
+            addressed = channel -> client.answerChannel(channel + "|alias=" + Caller.ALIAS);
+        }
+    }
+
+    private DriverSecurity securityOf(final Role role)
+    {
+        return new DriverSecurity(
+            certificates.resolve(role.name()).toString(), Role.MEMBER == role ? 8 : 0, false, errors::add);
+    }
+
+    private static InetSocketAddress local(final int localPort)
+    {
+        return new InetSocketAddress("127.0.0.1", localPort);
+    }
+
+    /** A member answers only a client that has got keys, and has sent something to the member's client port. */
+    private Caller introduceClient(final int clientPort)
+    {
+        final String channel = "aeron:udp?endpoint=127.0.0.1:" + clientPort;
+        sender.aeron.addSubscription(channel, 2);
+        try (ExclusivePublication requests = receiver.aeron.addExclusivePublication(channel, 2))
+        {
+            while (!requests.isConnected())
+            {
+                letKeysCome();
+                receiver.run();
+                sender.run();
+            }
+            return senderSecurity.callerOf(requests.sessionId(), 2);
+        }
+    }
+
+    private void letKeysCome()
+    {
+        nowNs += MS;
+        if (Link.PLAIN != link)
+        {
+            LockSupport.parkNanos(MS);
+            nowNs = Math.max(nowNs, System.nanoTime());
+        }
+    }
+
+    /** The bytes that security adds to a datagram. */
+    private int overhead()
+    {
+        return Link.PLAIN == link ? 0 : DatagramKey.OVERHEAD;
     }
 
     private void connect(final int toPort, final int mtu) throws IOException
     {
-        publication = sender.aeron.addExclusivePublication("aeron:udp?endpoint=127.0.0.1:" + toPort + "|mtu=" + mtu, 1);
+        publication = sender.aeron.addExclusivePublication(
+            addressed.apply("aeron:udp?endpoint=127.0.0.1:" + toPort + "|mtu=" + (mtu - overhead())), 1);
         while (!publication.isConnected() || null == subscription.imageBySessionId(publication.sessionId()) ||
             publication.availableWindow() <= 0)
         {
-            nowNs += MS;
+            letKeysCome();
             sender.run();
             relay.forward();
             receiver.run();
@@ -159,7 +280,7 @@ class NetworkPathTest
     @AfterEach
     void close()
     {
-        CloseHelper.closeAll(sender, receiver, relay);
+        CloseHelper.closeAll(sender, receiver, relay, senderSecurity, receiverSecurity);
         assertEquals(List.of(), errors);
     }
 
@@ -181,7 +302,7 @@ class NetworkPathTest
     void shouldDeliverEachMessageWholeAndInOrder(final boolean isSplitting, final boolean isJoining) throws IOException
     {
         launch(isSplitting, isJoining);
-        for (final int mtu : MTUS)
+        for (final int mtu : Link.PLAIN == link ? MTUS : SEALED_MTUS)
         {
             connect(port, mtu);
             transfer("directly, MTU " + mtu);
@@ -282,7 +403,7 @@ class NetworkPathTest
             poll();
         }
         assertEquals(1, receiver.invoked.farStreams.size());
-        assertTrue(offer(7 * (MTU - 32)));
+        assertTrue(offer(7 * (MTU - 32 - overhead())));
         sender.run();
         final List<byte[]> sent = relay.take().stream().filter(datagram -> MTU == datagram.length).toList();
         relay.deliver(List.of(sent.get(0), sent.get(2), sent.get(4), sent.get(6)));
@@ -434,7 +555,7 @@ class NetworkPathTest
             receiver.run();
         }
         receiver.close();
-        receiver = new End(true);
+        receiver = new End(true, receiverSecurity);
         subscription = receiver.aeron.addSubscription("aeron:udp?endpoint=127.0.0.1:" + port, 1);
         final List<Long> setupsNs = new ArrayList<>();
         while (!subscription.isConnected())
@@ -443,7 +564,7 @@ class NetworkPathTest
             sender.run();
             for (final byte[] datagram : relay.take())
             {
-                final boolean isSetup = HeaderFlyweight.HDR_TYPE_SETUP == datagram[HeaderFlyweight.TYPE_FIELD_OFFSET];
+                final boolean isSetup = SetupFlyweight.HEADER_LENGTH + overhead() == datagram.length;
                 if (!isSetup || setupsNs.add(nowNs) && setupsNs.size() > 3)
                 {
                     relay.deliver(List.of(datagram));
@@ -455,6 +576,35 @@ class NetworkPathTest
         assertTrue(tookMs < 500, "three lost ones cost " + tookMs + " ms");
     }
 
+    @Test
+    void shouldSendTheDatagramsOfALongMessageWithOneSystemCall() throws IOException
+    {
+        launch(true, true);
+        connect(relay.port(), MTU);
+        assumeTrue(relay.join(), "needs UDP offload");
+        assertTrue(offer(20 * (MTU - 32 - overhead())));
+        sender.run();
+        // Loopback keeps together what one call has sent, for a socket that has asked for that.
+        assertEquals(20 * MTU, relay.take().getLast().length);
+    }
+
+    /** Aeron would take the bytes at any offset for the header of a frame. */
+    @Test
+    void shouldIgnoreARequestForAnOffsetAtWhichNoFrameCanBegin() throws IOException
+    {
+        loseTheFirstOfTwoDatagrams();
+        final NakFlyweight request = new NakFlyweight(ByteBuffer.allocateDirect(NakFlyweight.HEADER_LENGTH))
+            .sessionId(publication.sessionId()).streamId(1).termId(publication.initialTermId()).length(MTU);
+        final SendChannelEndpoint endpoint = sender.endpoints.getLast();
+        final AtomicCounter received =
+            sender.driver.context().systemCounters().get(SystemCounterDescriptor.NAK_MESSAGES_RECEIVED);
+        endpoint.onNakMessage(request.termOffset(4), request, NakFlyweight.HEADER_LENGTH, local(port));
+        endpoint.onNakMessage(request.termOffset(0), request, NakFlyweight.HEADER_LENGTH - 4, local(port));
+        assertEquals(0, received.get());
+        endpoint.onNakMessage(request, request, NakFlyweight.HEADER_LENGTH, local(port));
+        assertEquals(1, received.get());
+    }
+
     /** Without work a shared driver wakes no group. */
     @Test
     void shouldCountAMessageAfterAHeartbeatAsWork() throws IOException
@@ -463,11 +613,18 @@ class NetworkPathTest
         connect(relay.port(), MTU);
         for (int i = 0; i < 20; i++)
         {
+            byte[] heartbeat = null;
+            while (null == heartbeat)
+            {
+                nowNs += 10 * MS;
+                sender.run();
+                heartbeat = relay.take().stream().filter(datagram ->
+                    DataHeaderFlyweight.HEADER_LENGTH + overhead() == datagram.length).findAny().orElse(null);
+                receiver.run();
+            }
             assertTrue(offer(64));
             sender.run();
             final byte[] data = relay.take().getLast();
-            final byte[] heartbeat = Arrays.copyOf(data, DataHeaderFlyweight.HEADER_LENGTH);
-            Arrays.fill(heartbeat, 0, Integer.BYTES, (byte)0);
             relay.deliver(List.of(heartbeat, data));
             int work = 0;
             while (!inFlight.isEmpty())

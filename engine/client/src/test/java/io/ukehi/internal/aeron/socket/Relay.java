@@ -20,16 +20,23 @@ final class Relay implements AutoCloseable
     /** Whether the link loses the subscriber's datagrams. */
     boolean isLosingAnswers;
 
-    Relay(final int subscriberPort) throws IOException
+    /** @param port of the relay; 0 for any. */
+    Relay(final int port, final int subscriberPort) throws IOException
     {
         subscriber = new InetSocketAddress("127.0.0.1", subscriberPort);
         channel.setOption(StandardSocketOptions.SO_RCVBUF, 1 << 20);
-        channel.bind(new InetSocketAddress("127.0.0.1", 0)).configureBlocking(false);
+        channel.bind(new InetSocketAddress("127.0.0.1", port)).configureBlocking(false);
     }
 
     int port() throws IOException
     {
         return ((InetSocketAddress)channel.getLocalAddress()).getPort();
+    }
+
+    /** From now on, datagrams that were sent together arrive as one. Returns false if the system cannot do that. */
+    boolean join()
+    {
+        return UdpOffload.isAvailable() && UdpOffload.join(channel);
     }
 
     /** Passes on the subscriber's datagrams, and returns those of the publisher. */
