@@ -3,6 +3,7 @@ package io.ukehi.client;
 import io.ukehi.internal.client.CommandHead;
 import io.ukehi.internal.client.PushReceiver;
 import io.ukehi.internal.client.PushSubscriptions;
+import io.ukehi.internal.os.PerThread;
 import io.ukehi.once.KeyedReply;
 import io.ukehi.once.RequestKey;
 import io.ukehi.once.Sender;
@@ -84,7 +85,7 @@ public final class AsyncClient implements AutoCloseable
     private final ClientContext ctx;
     private final Admission admission;
     private final Runner runner;
-    private final ThreadLocal<AsyncCall.Command<?>> lastCommand = new ThreadLocal<>();
+    private final PerThread<AsyncCall.Caller> callers = new PerThread<>(AsyncCall.Caller::new);
     private final long messageTimeoutNs;
 
     AsyncClient(final ClientContext ctx, final Function<Admission, Runner> start)
@@ -297,7 +298,7 @@ public final class AsyncClient implements AutoCloseable
         final ReadCall read = new ReadCall().wrap(UkehiClient.levelOf(consistency), consistency.maxLagNs(),
             UkehiClient.ANY_MEMBER, new UnsafeBuffer(query.clone()), 0, query.length);
         final AsyncCall.Query call = new AsyncCall.Query(read, query.length, null != timeout,
-            ReadConsistency.Level.STALE == consistency.level() ? null : lastCommand.get());
+            ReadConsistency.Level.STALE == consistency.level() ? null : callers.get().lastCommand);
         final CompletableFuture<QueryAnswer> future = call.future;
         admit(call, nanos(timeout));
         return future;
@@ -312,9 +313,11 @@ public final class AsyncClient implements AutoCloseable
         final AsyncCall.Command<T> call = new AsyncCall.Command<>(
             command.wrap(head, new UnsafeBuffer(bytes), 0, bytes.length), bytes.length, null != timeout, result);
         final CompletableFuture<T> future = call.future;
+        final AsyncCall.Caller caller = callers.get();
+        call.caller = caller;
         if (admit(call, nanos(timeout)))
         {
-            lastCommand.set(call);
+            caller.lastCommand = call;
         }
         return future;
     }

@@ -1,6 +1,5 @@
 package io.ukehi.node;
 
-import io.ukehi.internal.statemachine.CommandApplier;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.agrona.concurrent.Agent;
@@ -31,6 +30,9 @@ final class CommandWatch implements Agent
 
         /** Index of the last applied entry. */
         long appliedIndex();
+
+        /** Whether it still loads the snapshot or replays the log with which it has started. */
+        boolean isRecovering();
     }
 
     /** Gets what an operator should know about a slow command, and the index of its entry. */
@@ -114,7 +116,8 @@ final class CommandWatch implements Agent
     {
         if (null == place)
         {
-            place = placeInCommand(runner.get());
+            final CycleStack stack = CycleStack.of(runner.get());
+            place = stack.isInCommand() ? stack.place() : null;
         }
         else if (!isTold && nowNs - sinceNs > LASTING_NS)
         {
@@ -151,20 +154,6 @@ final class CommandWatch implements Agent
             " in the state machine of " + name + " (" + place + ")" + others +
             ". A member that is busy for longer than an election timeout loses leadership: make commands " +
             "shorter, or raise ukehi.election.timeout.min", index + 1);
-    }
-
-    /** Where the application's code is; null if the thread is not applying a command. */
-    private static String placeInCommand(final Thread thread)
-    {
-        final StackTraceElement[] frames = null == thread ? new StackTraceElement[0] : thread.getStackTrace();
-        for (int i = 1; i < frames.length; i++)
-        {
-            if (CommandApplier.isCommand(frames[i]))
-            {
-                return "at " + frames[i - 1];
-            }
-        }
-        return null;
     }
 
     @Override

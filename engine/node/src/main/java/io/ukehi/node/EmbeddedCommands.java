@@ -3,13 +3,13 @@ package io.ukehi.node;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.ukehi.codecs.entry.CommandEntryDecoder;
+import io.ukehi.internal.os.DirectBuffers;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.BitUtil;
-import org.agrona.BufferUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 import org.agrona.MutableDirectBuffer;
@@ -47,6 +47,8 @@ final class EmbeddedCommands
 
     private final ManyToOneRingBuffer ring;
     private final AtomicLong nextCorrelationId = new AtomicLong(1);
+    /** Equals {@link #nextCorrelationId} when no thread that has taken an id can still touch the ring. */
+    private final AtomicLong nextUnwritten = new AtomicLong(1);
     private final ConcurrentHashMap<Long, CompletableFuture<CommandResult>> futures = new ConcurrentHashMap<>();
     private final ControlledMessageHandler handler = this::onMessage;
     private final long sessionId;
@@ -80,8 +82,7 @@ final class EmbeddedCommands
         this.maxCommandLength = maxCommandLength;
         this.listener = listener;
         final int length = ringLength(ringLength, maxCommandLength);
-        this.ring = new ManyToOneRingBuffer(new UnsafeBuffer(BufferUtil.allocateDirectAligned(
-            length + RingBufferDescriptor.TRAILER_LENGTH, BitUtil.CACHE_LINE_LENGTH)));
+        this.ring = new ManyToOneRingBuffer(DirectBuffers.allocate(length + RingBufferDescriptor.TRAILER_LENGTH));
     }
 
     /** Length of the ring in bytes. A message in it may have an eighth of that. */
@@ -103,15 +104,27 @@ final class EmbeddedCommands
     }
 
     /** Any thread: length of the commands that the duty cycle has not taken yet, in bytes. */
-    int queuedLength()
+    synchronized int queuedLength()
     {
-        return ring.size();
+        return isClosed ? 0 : ring.size();
     }
 
     /** Any thread: as {@link UkehiNode#offer}. */
     long offer(final DirectBuffer buffer, final int offset, final int length)
     {
-        return put(nextCorrelationId.getAndIncrement(), buffer, offset, length);
+        if (isClosed)
+        {
+            return UkehiNode.CLOSED;
+        }
+        final long correlationId = nextCorrelationId.getAndIncrement();
+        try
+        {
+            return put(correlationId, buffer, offset, length);
+        }
+        finally
+        {
+            nextUnwritten.getAndIncrement();
+        }
     }
 
     /** Whether a command came by {@link #submit}. */
@@ -123,16 +136,21 @@ final class EmbeddedCommands
     /** Any thread: as {@link UkehiNode#submit}. */
     CompletableFuture<CommandResult> submit(final DirectBuffer buffer, final int offset, final int length)
     {
-        final long correlationId = nextCorrelationId.getAndIncrement();
+        if (isClosed)
+        {
+            return CompletableFuture.failedFuture(new RefusedCommandException(UkehiNode.CLOSED));
+        }
         final CompletableFuture<CommandResult> future = new CompletableFuture<>();
-        futures.put(correlationId, future);
+        final long correlationId = nextCorrelationId.getAndIncrement();
         long result = UkehiNode.CLOSED;
         try
         {
+            futures.put(correlationId, future);
             result = put(correlationId, buffer, offset, length);
         }
         finally
         {
+            nextUnwritten.getAndIncrement();
             if (result < 0)
             {
                 futures.remove(correlationId);
@@ -147,6 +165,7 @@ final class EmbeddedCommands
 
     private long put(final long correlationId, final DirectBuffer buffer, final int offset, final int length)
     {
+        // Checked after the id is taken. Either free() sees the id and waits, or this thread sees that it is closed.
         if (isClosed)
         {
             return UkehiNode.CLOSED;
@@ -286,6 +305,17 @@ final class EmbeddedCommands
             poll((correlationId, buffer, offset, length) -> onClosed(correlationId), Integer.MAX_VALUE);
             Thread.onSpinWait();
         }
+    }
+
+    /** Frees the ring after the duty cycle has ended. Waits for threads that are just trying to write a command. */
+    synchronized void free()
+    {
+        isClosed = true;
+        while (nextUnwritten.get() != nextCorrelationId.get())
+        {
+            Thread.onSpinWait();
+        }
+        DirectBuffers.free(ring.buffer());
     }
 
     private boolean onClosed(final long correlationId)

@@ -40,13 +40,13 @@ final class HelperThreads implements AutoCloseable
         snapshotsIdle = new HelperIdle(this::snapshotsSleepNs, () -> false, sleeper::wake);
     }
 
-    void start(final String threadName, final CommandWatch watch)
+    void start(final String threadName, final HangWatch hangs, final CommandWatch commands)
     {
         final LogFlusher flusher = parts.storage.log.flusher();
         flusher.waker(flusherIdle::wake);
         flusherRunner = new AgentRunner(flusherIdle, parts.errors, null, flusher);
         snapshotRunner = new AgentRunner(
-            snapshotsIdle, parts.errors, null, new CompositeAgent(parts.storage.snapshots.worker(), watch));
+            snapshotsIdle, parts.errors, null, new CompositeAgent(parts.storage.snapshots.worker(), hangs, commands));
         new NodeThread(flusherRunner, threadName + "-flusher").start();
         new NodeThread(snapshotRunner, threadName + "-snapshots").start();
     }

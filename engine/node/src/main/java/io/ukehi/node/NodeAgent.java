@@ -507,6 +507,13 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         return replica.appliedIndex();
     }
 
+    /** Any thread; may be a moment old. */
+    @Override
+    public boolean isRecovering()
+    {
+        return replica.isRecovering();
+    }
+
     @Override
     public void onClose()
     {

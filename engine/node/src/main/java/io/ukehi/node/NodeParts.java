@@ -97,6 +97,9 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
     private NodeThread agentThread;
     private final Shutdown shutdown;
 
+    /** Null until the threads start. */
+    volatile HangWatch hangs;
+
     /**
      * Prepares the parts. {@link #launch()} opens them.
      *
@@ -234,8 +237,10 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
 
     private void start()
     {
-        helpers.start(agent.roleName(), new CommandWatch(
-            "member " + context.memberId(), agent, this::runner, context.electionTimeoutMinNs(), clock,
+        final String name = "member " + context.memberId();
+        hangs = new HangWatch(name, agent, () -> CycleStack.of(runner()), clock, errors);
+        helpers.start(agent.roleName(), hangs, new CommandWatch(
+            name, agent, this::runner, context.electionTimeoutMinNs(), clock,
             (text, index) -> errors.onError(new SlowCommandException(text, index))));
         if (null != archive)
         {
@@ -388,7 +393,8 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
         }
         CloseHelper.closeAll(
             errors, archive, helpers, () -> storage.close(null == agent || null == agent.failure()), driver, http,
-            sleeper, null == shared ? security : null);
+            sleeper, null == shared ? security : null, commands::free,
+            null == agent ? null : agent.member.replica::free);
     }
 
     /**

@@ -198,7 +198,8 @@ final class ServedNode implements ServedMember
     @Override
     public String livenessProblem()
     {
-        return NodeRole.STOPPED == role() ? "the member has stopped" : null;
+        final HangWatch hangs = parts.hangs;
+        return NodeRole.STOPPED == role() ? "the member has stopped" : null == hangs ? null : hangs.problem();
     }
 
     @Override

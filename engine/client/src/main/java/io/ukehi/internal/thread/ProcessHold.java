@@ -1,8 +1,10 @@
 package io.ukehi.internal.thread;
 
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import org.agrona.CloseHelper;
 
 /**
  * Keeps the process alive while a client is open, because a program may return from its main method and leave the rest
@@ -20,9 +22,9 @@ public final class ProcessHold implements AutoCloseable
     private static boolean hasMainThrown;
     /** Null while nothing holds the process. */
     private static volatile Thread keeper;
-    private static volatile Thread main;
-    /** The hold of the client whose thread this is. */
-    private static final ThreadLocal<ProcessHold> OF_THREAD = ThreadLocal.withInitial(() -> NONE);
+    private static MainWatch mainWatch;
+    /** The hold of the client whose thread this is. Other threads get no value, which would keep our class loader. */
+    private static final ThreadLocal<ProcessHold> OF_THREAD = new ThreadLocal<>();
 
     private final AtomicBoolean isHeld;
 
@@ -34,15 +36,15 @@ public final class ProcessHold implements AutoCloseable
     /** Holds the process until {@link #close()}. As with threads, what a daemon opens holds nothing. */
     public static synchronized ProcessHold take()
     {
-        if (hasMainThrown || Thread.currentThread().isDaemon() && !OF_THREAD.get().isHeld.get())
+        final ProcessHold ofThread = Objects.requireNonNullElse(OF_THREAD.get(), NONE);
+        if (hasMainThrown || Thread.currentThread().isDaemon() && !ofThread.isHeld.get())
         {
             return NONE;
         }
-        main = null == main ? findMain() : main;
-        watchMain();
         if (null == keeper)
         {
-            final Thread thread = Thread.ofPlatform().name("ukehi-client-alive").unstarted(ProcessHold::keep);
+            final MainWatch watch = new MainWatch(ProcessHold::onMainThrown);
+            final Thread thread = Thread.ofPlatform().name("ukehi-client-alive").unstarted(() -> keep(watch));
             keeper = thread;
             try
             {
@@ -53,7 +55,9 @@ public final class ProcessHold implements AutoCloseable
                 keeper = null;
                 throw ex;
             }
+            mainWatch = watch;
         }
+        mainWatch.install();
         count++;
         return new ProcessHold(true);
     }
@@ -64,64 +68,20 @@ public final class ProcessHold implements AutoCloseable
         OF_THREAD.set(this);
     }
 
-    private static void keep()
+    private static void keep(final MainWatch watch)
     {
         while (Thread.currentThread() == keeper)
         {
             Thread.interrupted();
-            watchMain();
-            LockSupport.parkNanos(null != main && main.isAlive() ? WATCH_NS : Long.MAX_VALUE);
+            // The program may have replaced the handler since the last look.
+            LockSupport.parkNanos(watch.install() ? WATCH_NS : Long.MAX_VALUE);
         }
     }
 
-    /** The program may have replaced the handler since the last look. */
-    private static void watchMain()
+    private static synchronized void onMainThrown()
     {
-        final Thread.UncaughtExceptionHandler handler = null == main ? null : main.getUncaughtExceptionHandler();
-        if (null != handler && !(handler instanceof MainHandler))
-        {
-            main.setUncaughtExceptionHandler(new MainHandler(handler));
-        }
-    }
-
-    /** Returns null if the main thread has ended, or has another name. */
-    private static Thread findMain()
-    {
-        ThreadGroup root = Thread.currentThread().getThreadGroup();
-        while (null != root.getParent())
-        {
-            root = root.getParent();
-        }
-        final Thread[] threads = new Thread[2 * root.activeCount()];
-        final int found = root.enumerate(threads);
-        for (int i = 0; i < found; i++)
-        {
-            if ("main".equals(threads[i].getName()) && !threads[i].isDaemon())
-            {
-                return threads[i];
-            }
-        }
-        return null;
-    }
-
-    private record MainHandler(Thread.UncaughtExceptionHandler next) implements Thread.UncaughtExceptionHandler
-    {
-        @Override
-        public void uncaughtException(final Thread thread, final Throwable thrown)
-        {
-            try
-            {
-                next.uncaughtException(thread, thrown);
-            }
-            finally
-            {
-                synchronized (ProcessHold.class)
-                {
-                    hasMainThrown = true;
-                    endKeeper();
-                }
-            }
-        }
+        hasMainThrown = true;
+        endKeeper();
     }
 
     /** Waits for the thread's end, so that a closed client leaves no thread. */
@@ -130,6 +90,8 @@ public final class ProcessHold implements AutoCloseable
         final Thread ending = keeper;
         keeper = null;
         LockSupport.unpark(ending);
+        CloseHelper.close(mainWatch);
+        mainWatch = null;
         try
         {
             if (null != ending)

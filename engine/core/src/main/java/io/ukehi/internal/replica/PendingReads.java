@@ -6,13 +6,12 @@ import io.ukehi.internal.assertion.CoverageMark;
 import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.checks.Checks;
 import io.ukehi.internal.consensus.Raft;
+import io.ukehi.internal.os.DirectBuffers;
 import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.statemachine.CommandApplier;
 import io.ukehi.internal.statemachine.QueryFailure;
 import io.ukehi.statemachine.QueryFailedException;
 import java.util.concurrent.TimeUnit;
-import org.agrona.BitUtil;
-import org.agrona.BufferUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.ControlledMessageHandler;
@@ -118,8 +117,14 @@ final class PendingReads
 
     private static OneToOneRingBuffer ring(final int length)
     {
-        return new OneToOneRingBuffer(new UnsafeBuffer(BufferUtil.allocateDirectAligned(
-            length + RingBufferDescriptor.TRAILER_LENGTH, BitUtil.CACHE_LINE_LENGTH)));
+        return new OneToOneRingBuffer(DirectBuffers.allocate(length + RingBufferDescriptor.TRAILER_LENGTH));
+    }
+
+    /** As {@link Replica#free()}. */
+    void free()
+    {
+        DirectBuffers.free(waiting.buffer());
+        DirectBuffers.free(arrived.buffer());
     }
 
     /** As {@link Replica#query}. */

@@ -523,6 +523,13 @@ public final class Replica
         }
     }
 
+    /** Frees the long buffers in direct memory, after {@link #stop()}. Nobody may use this replica afterwards. */
+    public void free()
+    {
+        reads.free();
+        applier.free();
+    }
+
     /** Tells the state machine that the {@link #stop()} which follows is not one that the program has asked for. */
     public void onFailure()
     {

@@ -6,6 +6,7 @@ import io.ukehi.codecs.entry.SessionOpenEntryDecoder;
 import io.ukehi.codecs.entry.TimerEntryDecoder;
 import io.ukehi.internal.assertion.CoverageMark;
 import io.ukehi.internal.assertion.Invariant;
+import io.ukehi.internal.os.DirectBuffers;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.EntrySource;
@@ -473,6 +474,13 @@ public final class CommandApplier
             keys.clear();
             state.run("onStop", state.stateMachine::onStop);
         }
+    }
+
+    /** Frees the direct memory of replies and messages, after {@link #stop()}. */
+    public void free()
+    {
+        DirectBuffers.free(state.reply.content);
+        pushes().pages.free();
     }
 
     private void applyRun(final long toIndex)

@@ -1,9 +1,9 @@
 package io.ukehi.internal.statemachine;
 
 import io.ukehi.internal.assertion.Invariant;
+import io.ukehi.internal.os.DirectBuffers;
 import java.util.ArrayDeque;
 import org.agrona.BitUtil;
-import org.agrona.BufferUtil;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -170,7 +170,13 @@ final class PushPages
     private UnsafeBuffer newPage()
     {
         allocated += pageLength;
-        return allocated > directLimit ? new UnsafeBuffer(new byte[pageLength]) :
-            new UnsafeBuffer(BufferUtil.allocateDirectAligned(pageLength, Long.BYTES));
+        return allocated > directLimit ? new UnsafeBuffer(new byte[pageLength]) : DirectBuffers.allocate(pageLength);
+    }
+
+    /** Frees all pages. Nobody reads a message afterwards. */
+    void free()
+    {
+        pages.values().forEach(DirectBuffers::free);
+        spares.forEach(DirectBuffers::free);
     }
 }

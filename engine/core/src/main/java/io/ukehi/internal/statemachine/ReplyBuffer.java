@@ -1,8 +1,7 @@
 package io.ukehi.internal.statemachine;
 
+import io.ukehi.internal.os.DirectBuffers;
 import io.ukehi.statemachine.Reply;
-import java.nio.ByteBuffer;
-import org.agrona.BufferUtil;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -22,8 +21,7 @@ final class ReplyBuffer implements Reply
         {
             throw new IllegalArgumentException("maxReplyLength must not be negative: " + maxLength);
         }
-        final ByteBuffer memory = BufferUtil.allocateDirectAligned(Math.max(1, maxLength), Long.BYTES);
-        content = new UnsafeBuffer(memory, 0, maxLength);
+        content = DirectBuffers.allocate(maxLength);
     }
 
     void clear()

@@ -1,6 +1,7 @@
 package io.ukehi.internal.records;
 
 import io.ukehi.internal.bounded.ShortCopy;
+import io.ukehi.internal.os.PerThread;
 import java.util.Arrays;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
@@ -15,7 +16,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  */
 final class Input
 {
-    private static final ThreadLocal<Input> OWN = ThreadLocal.withInitial(Input::new);
+    private static final PerThread<Input> OWN = new PerThread<>(Input::new);
 
     private byte[] bytes = new byte[Limits.FIRST_ARRAY_LENGTH];
     private final UnsafeBuffer view = new UnsafeBuffer(bytes);

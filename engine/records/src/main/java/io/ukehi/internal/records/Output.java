@@ -1,6 +1,7 @@
 package io.ukehi.internal.records;
 
 import io.ukehi.internal.bounded.ShortCopy;
+import io.ukehi.internal.os.PerThread;
 import java.util.Arrays;
 import java.util.function.ObjIntConsumer;
 import org.agrona.BitUtil;
@@ -15,7 +16,7 @@ import static java.nio.ByteOrder.BIG_ENDIAN;
  */
 final class Output
 {
-    private static final ThreadLocal<Output> OWN = ThreadLocal.withInitial(Output::new);
+    private static final PerThread<Output> OWN = new PerThread<>(Output::new);
     /** The defaults at the end of a record are written first, and taken back later. */
     private static final int MAX_CAPACITY = Limits.MAX_LENGTH + Limits.MAX_COMPONENTS * Long.BYTES;
 

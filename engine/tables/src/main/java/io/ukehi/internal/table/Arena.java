@@ -378,6 +378,7 @@ public final class Arena
                 BufferUtil.free(chunk);
             }
         }
+        memory.close();
         Arrays.fill(chunks, null);
         chunkCount = 0;
         forgetBlocks();

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.FutureTask;
+import org.agrona.BufferUtil;
 
 /**
  * Allocates direct memory for chunks, always in advance. The JVM clears new memory, which touches each page for the
@@ -31,6 +32,13 @@ final class ChunksAhead
     boolean isPreparing()
     {
         return null != next && !next.isDone();
+    }
+
+    /** Frees the chunk that is prepared. The garbage collector may have no reason to run for a long time. */
+    void close()
+    {
+        BufferUtil.free(null == next ? null : takeNext());
+        next = null;
     }
 
     /** Null if there was no memory. */

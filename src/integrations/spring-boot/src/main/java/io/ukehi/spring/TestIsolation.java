@@ -39,13 +39,22 @@ final class TestIsolation implements DisposableBean
         {
             return NodeContext.from(settings);
         }
+        final NodeContext context = isolate(settings, ofTest);
+        System.getLogger(TestIsolation.class.getPackageName()).log(System.Logger.Level.INFO, "the node of this test " +
+            "runs alone in " + directory + ". To use the configured members and data, set " + SWITCH + "=false");
+        return context;
+    }
+
+    /** @param ofTest the settings that stay as they are. */
+    NodeContext isolate(final Map<String, String> settings, final Map<String, String> ofTest)
+    {
         try
         {
             directory = Files.createTempDirectory("ukehi-test-");
         }
         catch (final IOException ex)
         {
-            throw new UncheckedIOException("cannot create a data directory for the test: check java.io.tmpdir", ex);
+            throw new UncheckedIOException("cannot create a temporary data directory: check java.io.tmpdir", ex);
         }
         // A service often gets its id from the command line, so a test may have none, or only a placeholder.
         final String given = settings.getOrDefault(MEMBER_ID, "").strip();
@@ -72,14 +81,19 @@ final class TestIsolation implements DisposableBean
         {
             context.aeronDirectoryName(null);
         }
-        System.getLogger(TestIsolation.class.getPackageName()).log(System.Logger.Level.INFO, "the node of this test " +
-            "runs alone in " + directory + ". To use the configured members and data, set " + SWITCH + "=false");
         return context;
     }
 
     @Override
-    public void destroy() throws IOException
+    public void destroy()
     {
-        FileSystemUtils.deleteRecursively(directory);
+        try
+        {
+            FileSystemUtils.deleteRecursively(directory);
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
     }
 }

@@ -10,7 +10,9 @@ import io.ukehi.statemachine.StateMachine;
 import io.ukehi.table.TableMachine;
 import io.ukehi.typed.TypedClient;
 import io.ukehi.typed.TypedMachine;
+import java.time.Duration;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -39,6 +41,8 @@ import org.springframework.core.env.Environment;
 @ConditionalOnMissingBean(UkehiNode.class)
 public final class UkehiAutoConfiguration
 {
+    private static final Duration LIVENESS_INTERVAL = Duration.ofSeconds(3);
+
     @Bean
     LivenessReporter ukehiLivenessReporter(final ApplicationEventPublisher publisher)
     {
@@ -53,15 +57,39 @@ public final class UkehiAutoConfiguration
         final Environment environment,
         final ObjectProvider<NodeListener> listeners,
         final ObjectProvider<NodeContextCustomizer> customizers,
-        final ObjectProvider<TestIsolation> isolation)
+        final ObjectProvider<TestIsolation> isolation,
+        final TrainingRun training)
     {
+        TrainingRun.refuseCheckpoint();
+        final Consumer<NodeContext> completion = context ->
+        {
+            context.stateMachine(withoutProxy(machine));
+            listeners.orderedStream().forEach(context::listener);
+            customizers.orderedStream().forEach(customizer -> customizer.customize(context));
+        };
+        if (TrainingRun.isOn())
+        {
+            return training.launch(environment, completion);
+        }
         final TestIsolation ofTest = isolation.getIfAvailable();
         final NodeContext context =
             null == ofTest ? NodeContext.from(EnvironmentSettings.of(environment)) : ofTest.contextOf(environment);
-        context.stateMachine(withoutProxy(machine));
-        listeners.orderedStream().forEach(context::listener);
-        customizers.orderedStream().forEach(customizer -> customizer.customize(context));
+        completion.accept(context);
         return UkehiNode.launch(context);
+    }
+
+    @Bean
+    @Lazy(false)
+    TrainingRun ukehiTrainingRun()
+    {
+        return new TrainingRun();
+    }
+
+    @Bean
+    @Lazy(false)
+    HangReporter ukehiHangReporter(final UkehiNode node, final ApplicationEventPublisher publisher)
+    {
+        return new HangReporter(() -> !node.health().isLive(), publisher, LIVENESS_INTERVAL);
     }
 
     /** An aspect's proxy cannot pass on the final methods of a machine with tables, and has no tables of its own. */

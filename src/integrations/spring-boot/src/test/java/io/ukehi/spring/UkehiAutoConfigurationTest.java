@@ -7,11 +7,14 @@ import io.ukehi.micrometer.UkehiMetrics;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;
 import io.ukehi.statemachine.StateMachine;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +36,7 @@ import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -95,6 +99,39 @@ class UkehiAutoConfigurationTest
                 AvailabilityChangeEvent.publish(context, LivenessState.CORRECT);
                 context.publishEvent(new ApplicationReadyEvent(new SpringApplication(), new String[0], context, null));
                 assertEquals(LivenessState.BROKEN, availability.getLivenessState());
+            });
+    }
+
+    @Test
+    void shouldFailLivenessOnlyWhileTheNodeHangs()
+    {
+        bare.run(context ->
+        {
+            final ApplicationAvailability availability = context.getBean(ApplicationAvailability.class);
+            final AtomicBoolean isHanging = new AtomicBoolean(true);
+            AvailabilityChangeEvent.publish(context, LivenessState.CORRECT);
+            final HangReporter reporter = new HangReporter(isHanging::get, context, Duration.ofMillis(1));
+            Await.await(() -> LivenessState.BROKEN == availability.getLivenessState());
+            isHanging.set(false);
+            Await.await(() -> LivenessState.CORRECT == availability.getLivenessState());
+            reporter.destroy();
+        });
+    }
+
+    @Test
+    void shouldTouchNeitherTheClusterNorItsDataInATrainingRun()
+    {
+        // Spring reads the property once, and would halt this JVM if it had not done so yet.
+        bare.run(context -> assertNull(context.getStartupFailure()));
+        member(3).withSystemProperties("spring.context.exit=onRefresh")
+            .withPropertyValues("ukehi.member-id=${POD}", "ukehi.security.dir=" + directory.resolve("not-mounted"))
+            .withBean(NodeContextCustomizer.class, () -> context -> context.dataDirectoryName(directory.toString()))
+            .run(context ->
+            {
+                final UkehiNode node = context.getBean(UkehiNode.class);
+                assertTrue(node.isStopped() && null == node.failure());
+                assertFalse(Files.exists(Path.of(node.context().dataDirectoryName())));
+                assertArrayEquals(new String[0], directory.toFile().list());
             });
     }
 

@@ -1,0 +1,100 @@
+package io.ukehi.node;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+class HangWatchTest implements CommandWatch.Watched
+{
+    private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final List<StackTraceElement> BLOCKED = List.of(
+        frame("java.util.concurrent.locks.ReentrantLock.lock"), frame("com.zaxxer.Pool.borrow"),
+        frame("shop.Orders.writeAudit"), frame("shop.Orders.apply"), frame("io.ukehi.typed.TypedMachine.onCommand"),
+        frame(NodeAgent.class.getName() + ".doWork"));
+
+    private final List<Throwable> errors = new ArrayList<>();
+    private List<StackTraceElement> frames = BLOCKED;
+    private long nowNs;
+    private long index;
+    private boolean isRecovering;
+    private final HangWatch watch =
+        new HangWatch("member 1", this, () -> new CycleStack(frames), () -> nowNs, errors::add);
+
+    private static StackTraceElement frame(final String method)
+    {
+        final int dot = method.lastIndexOf('.');
+        return new StackTraceElement(method.substring(0, dot), method.substring(dot + 1), "File.java", 1);
+    }
+
+    @Override
+    public long cycleCount()
+    {
+        return 0;
+    }
+
+    @Override
+    public long appliedIndex()
+    {
+        return index;
+    }
+
+    @Override
+    public boolean isRecovering()
+    {
+        return isRecovering;
+    }
+
+    private String problemAfter(final int seconds)
+    {
+        for (int i = 0; i < seconds; i++)
+        {
+            nowNs += SECOND_NS;
+            watch.doWork();
+        }
+        return watch.problem();
+    }
+
+    @Test
+    void shouldNameTheApplicationsCodeOnceAndRecoverWithTheCycle()
+    {
+        assertNull(problemAfter(59));
+        assertNotNull(problemAfter(100));
+        assertEquals(1, errors.size());
+        final String text = errors.getFirst().getMessage();
+        assertTrue(text.contains("at com.zaxxer.Pool.borrow(File.java:1), called from shop.Orders.apply("), text);
+        index++;
+        assertNull(problemAfter(1));
+    }
+
+    @Test
+    void shouldCountNeitherALongCycleThatAppliesCommandsNorAPauseOfTheProcess()
+    {
+        for (; index < 5; index++)
+        {
+            assertNull(problemAfter(50));
+        }
+        problemAfter(1);
+        nowNs += 10 * HangWatch.LIMIT_NS;
+        assertNull(problemAfter(1));
+    }
+
+    @Test
+    void shouldCountNeitherAReplayNorASnapshotNorANodeThatNobodyInvokes() throws ClassNotFoundException
+    {
+        isRecovering = true;
+        assertNull(problemAfter(600));
+        isRecovering = false;
+        frames = List.of(frame("shop.Orders.write"),
+            frame(Class.forName("io.ukehi.internal.replica.ReplicaSnapshots").getName() + ".doWork"));
+        assertNull(problemAfter(600));
+        frames = CycleStack.of(Thread.currentThread()).frames();
+        assertNull(problemAfter(600));
+        assertEquals(List.of(), errors);
+    }
+}

@@ -1,0 +1,49 @@
+package io.ukehi.spring;
+
+import java.time.Duration;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.LivenessState;
+import org.springframework.context.ApplicationEventPublisher;
+
+/**
+ * Makes the program's liveness fail while its node hangs. A node that hangs tells its listeners nothing, so a thread
+ * asks it. Spring destroys this bean before the node.
+ */
+final class HangReporter implements DisposableBean
+{
+    private final BooleanSupplier isDead;
+    private final ApplicationEventPublisher publisher;
+    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
+        Thread.ofPlatform().name("ukehi-spring-liveness").daemon().factory());
+    private boolean hasReported;
+
+    HangReporter(final BooleanSupplier isDead, final ApplicationEventPublisher publisher, final Duration interval)
+    {
+        this.isDead = isDead;
+        this.publisher = publisher;
+        thread.scheduleWithFixedDelay(this::look, interval.toNanos(), interval.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** It repeats its report, because Spring Boot declares a program live when that has started. */
+    private void look()
+    {
+        final boolean isBroken = isDead.getAsBoolean();
+        if ((isBroken || hasReported) && !thread.isShutdown())
+        {
+            AvailabilityChangeEvent.publish(publisher, this, isBroken ? LivenessState.BROKEN : LivenessState.CORRECT);
+        }
+        hasReported = isBroken;
+    }
+
+    @Override
+    public void destroy()
+    {
+        thread.shutdownNow();
+    }
+}
