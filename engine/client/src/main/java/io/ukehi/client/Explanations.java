@@ -266,7 +266,8 @@ final class Explanations
                 "member " + member.answeredId + " answers at this address: correct the endpoints";
         }
         final String channel = member.wasAsked ? core.transport.responseChannel(member) : null;
-        return null == channel ? "connected, not asked" : silence(channel);
+        return null == channel ? "connected, not asked" : 0 == member.maxCommandLength ? silence(channel) :
+            "has answered before, and is silent now: it may be restarting or paused";
     }
 
     /**
@@ -281,7 +282,8 @@ final class Explanations
                 ClientContext.CONNECT_TIMEOUT_PROP_NAME;
         }
         return "reached, but no answer came back to " + responseChannel.replaceFirst(".*=", "") +
-            ": behind a firewall or an address translation, set " + ClientContext.RESPONSE_CHANNEL_PROP_NAME + " (" +
+            ": it may still be starting. If this lasts, the client may be behind a firewall or an address " +
+            "translation: set " + ClientContext.RESPONSE_CHANNEL_PROP_NAME + " (" +
             Settings.environmentName(ClientContext.RESPONSE_CHANNEL_PROP_NAME) +
             ") to the HOST:PORT at which members reach this client. A member also ignores a client whose " +
             ClientContext.CLUSTER_ID_PROP_NAME + " or " + ClientContext.GROUP_ID_PROP_NAME + " does not match the " +

@@ -80,7 +80,7 @@ final class NodeAdmin
         if (AdminOperation.LIST_MEMBERS != operation && !(changes.isBusy() && request.equals(lastRequest)))
         {
             lastRequest = request;
-            events.info(request.replaceAll("\\p{Cntrl}", " "));
+            events.info(request.replaceAll("\\p{Cc}", " "));
         }
         if (replica.isRecovering())
         {

@@ -149,7 +149,7 @@ final class NodeEvents
         }
         else if (Level.INFO != level || !isConsoleTaken())
         {
-            context.logger().log(level, text, error);
+            context.logger().log(level, EventLine.asOneEvent(text), error);
         }
     }
 

@@ -118,4 +118,20 @@ class HttpSettingsTest
         assertEquals(3, problems.size());
         assertFalse(problems.toString().contains("guess"), problems.toString());
     }
+
+    @Test
+    void shouldRefuseTheNameOfAFileAndTakeBase64WithSlashes(@TempDir final Path directory) throws IOException
+    {
+        final Path file = Files.writeString(directory.resolve("admin"), "0123456789abcdef\n");
+        for (final String text : List.of(
+            file.toString(), "\"" + file + "\"", directory.resolve("not/mounted").toString(),
+            "./secrets/admin-of-ukehi", "~/.config/ukehi/admin", "secrets/ukehi-admin.token", "file:/run/secrets/ukehi",
+            "C:\\ProgramData\\ukehi\\admin"))
+        {
+            final List<String> problems = new ArrayList<>();
+            assertNull(HttpToken.read(text, problems), text);
+            assertTrue(problems.getFirst().contains("write @"), text);
+        }
+        assertEquals("/Xk29fLq/0Zr8+TbWm4=", HttpToken.read("/Xk29fLq/0Zr8+TbWm4=", new ArrayList<>()));
+    }
 }

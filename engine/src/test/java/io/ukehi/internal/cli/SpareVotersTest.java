@@ -14,6 +14,7 @@ import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -77,5 +78,21 @@ class SpareVotersTest
         final String said = status(1, members);
         assertTrue(said.contains("remove it and add it again") && said.contains("can lose none"), said);
         assertFalse(said.contains("until it has caught up"), said);
+    }
+
+    @Test
+    void shouldFailForListedNodesThatWereNeverAdded()
+    {
+        final String first = members.substring(0, members.indexOf(','));
+        try (UkehiNode alone = UkehiNode.launch(new NodeContext().memberId(1).members(first)
+            .dataDirectory(directory.resolve("1")).segmentLength(2 << 20).stateMachine(new KvStateMachine())))
+        {
+            assertTrue(alone.submit(new byte[1]).join().isCommitted());
+        }
+        Stream.of(1, 2, 3).forEach(id -> start(id, true));
+        Await.await(() -> nodes[1].health().isReady());
+        status(0, first);
+        final String said = status(1, members);
+        assertTrue(said.contains("2  runs, but is no voter") && said.contains("3  runs, but is no voter"), said);
     }
 }

@@ -1,6 +1,7 @@
 package io.ukehi.internal.client;
 
 import io.aeron.exceptions.TimeoutException;
+import io.ukehi.internal.aeron.DeadLinks;
 import io.ukehi.internal.events.ErrorPrinter;
 import io.ukehi.internal.events.EventLine;
 import io.ukehi.internal.os.ThisProcess;
@@ -36,7 +37,7 @@ public final class ClientErrors
         }
         else
         {
-            System.getLogger(LOGGER).log(level, text, error);
+            System.getLogger(LOGGER).log(level, EventLine.asOneEvent(text), error);
         }
     }
 
@@ -54,14 +55,14 @@ public final class ClientErrors
             new ErrorPrinter((text, error) -> write(Level.WARNING, text, null), System::nanoTime));
     }
 
-    /** Passes on all errors but those that only tell that the media driver has stopped. */
+    /** Passes on all errors but those that only tell that the media driver has stopped, and explains dead links. */
     public static ErrorHandler withoutEndOfDriver(final ErrorHandler next)
     {
         return error ->
         {
             if (!isEndOfDriver(error))
             {
-                next.onError(error);
+                next.onError(DeadLinks.explain(error));
             }
         };
     }

@@ -1,5 +1,6 @@
 package io.ukehi.internal.security;
 
+import io.ukehi.internal.os.FileErrors;
 import io.ukehi.internal.os.TextFile;
 import io.ukehi.internal.settings.TypedText;
 import io.ukehi.statemachine.ClientIdentity;
@@ -101,6 +102,7 @@ public final class Credentials
             }
             catch (final NoSuchFileException ex)
             {
+                FileErrors.refuseBrokenLink(directory.resolve(name));
                 refuseMisnamed(directory, name);
                 throw new IOException(name + " is missing: \"ukehi certificates\" makes it", ex);
             }
@@ -149,12 +151,7 @@ public final class Credentials
     {
         this.texts = texts;
         chain = Pem.certificates(texts.certificate, CERTIFICATE_FILE);
-        key = Der.privateKey(texts.key, chain.getFirst().getPublicKey());
-        if (!arePair(key, chain.getFirst()))
-        {
-            throw new KeyException(KEY_FILE + " is not the key of the first certificate in " + CERTIFICATE_FILE +
-                ": copy both files again, and put this process's certificate before those of its CAs");
-        }
+        key = keyOfFirst(texts.key, chain);
         authorityList = Pem.certificates(texts.authorities, CA_FILE);
         authorities.load(null, null);
         for (final X509Certificate authority : authorityList)
@@ -171,6 +168,39 @@ public final class Credentials
         // No ticket may live so long (RFC 8446, 4.6.1), so the JDK issues none, and each key exchange proves the keys.
         context.getServerSessionContext().setSessionTimeout((int)Duration.ofDays(8).toSeconds());
         sockets = context.getSocketFactory();
+    }
+
+    private static PrivateKey keyOfFirst(final String pem, final List<X509Certificate> certificates)
+        throws GeneralSecurityException
+    {
+        for (int i = 1; i < certificates.size(); i++)
+        {
+            if (isKeyOf(pem, certificates.get(i)) && !isKeyOf(pem, certificates.getFirst()))
+            {
+                throw new KeyException(KEY_FILE + " is not the key of the first certificate in " + CERTIFICATE_FILE +
+                    ", but of its certificate number " + (i + 1) + ": change their order, so that this process's " +
+                    "certificate comes before those of its CAs");
+            }
+        }
+        final PrivateKey found = Der.privateKey(pem, certificates.getFirst().getPublicKey());
+        if (!arePair(found, certificates.getFirst()))
+        {
+            throw new KeyException(KEY_FILE + " is not the key of the first certificate in " + CERTIFICATE_FILE +
+                ": copy both files again, and check that " + CERTIFICATE_FILE + " is not that of a CA");
+        }
+        return found;
+    }
+
+    private static boolean isKeyOf(final String pem, final X509Certificate certificate)
+    {
+        try
+        {
+            return arePair(Der.privateKey(pem, certificate.getPublicKey()), certificate);
+        }
+        catch (final GeneralSecurityException ignore) // The key is of another kind.
+        {
+            return false;
+        }
     }
 
     private SSLContext newContext(final ExplainedTrust.Check check) throws GeneralSecurityException

@@ -89,7 +89,8 @@ final class Der
         catch (final IllegalArgumentException | InvalidKeySpecException ex)
         {
             throw new KeyException(
-                "the key is damaged, or of another kind than its certificate: copy both files again", ex);
+                "the key is damaged, or is no " + publicKey.getAlgorithm() + " key as that of the first certificate: " +
+                "copy both files again, and check that the certificate is not that of a CA", ex);
         }
     }
 

@@ -167,7 +167,7 @@ public final class Keyring implements AutoCloseable
         if (!timer.isShutdown())
         {
             // The text may quote a stranger's certificate.
-            errors.onError(new SecurityWarning(text.replaceAll("\\p{Cntrl}", "?")));
+            errors.onError(new SecurityWarning(text.replaceAll("\\p{Cc}", "?")));
         }
     }
 

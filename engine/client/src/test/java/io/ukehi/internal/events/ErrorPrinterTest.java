@@ -55,4 +55,10 @@ class ErrorPrinterTest
         printer.onError(new IllegalStateException("something else"));
         assertEquals(3, lines().size());
     }
+
+    @Test
+    void shouldLetNoQuotedTextControlATerminalOrPassForAnotherEvent()
+    {
+        assertEquals("a\\u001b[2J\\u009b\n    2030 INFO b", EventLine.asOneEvent("a\u001b[2J\u009b\r2030 INFO b"));
+    }
 }

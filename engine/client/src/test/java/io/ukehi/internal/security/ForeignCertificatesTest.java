@@ -11,6 +11,7 @@ import java.security.KeyPairGenerator;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import javax.security.auth.x500.X500Principal;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -198,5 +199,18 @@ class ForeignCertificatesTest
 
         Files.delete(pki.resolve("ca.key"));
         assertTrue(assertThrows(IOException.class, () -> new Authority(pki)).getMessage().contains("but no ca.key"));
+    }
+
+    @Test
+    void shouldNameTheOrderWhenAnIssuerOfAnyKindComesFirst() throws GeneralSecurityException, IOException
+    {
+        final KeyPair edwards = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
+        for (final Issued first : List.of(root, issue("CN=Middle", edwards, root, 900)))
+        {
+            put(first.pem + own.pem, own.key(), root.pem);
+            assertRefused("its certificate number 2: change their order");
+            put(first.pem, own.key(), root.pem);
+            assertRefused("is not that of a CA");
+        }
     }
 }

@@ -5,6 +5,8 @@ import io.ukehi.internal.os.TextFile;
 import io.ukehi.internal.settings.TypedText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.List;
@@ -23,6 +25,11 @@ public final class HttpToken
         "\\$(env:)?([A-Z][A-Z0-9]*|[a-z][a-z0-9]*(_[a-z0-9]+)+|\\w*([Tt]oken|[Ss]ecret)\\w*)|" +
         "%\\w+%|![A-Z_]+!|<[\\w .-]+>|__[A-Z_]+__|`.+`|" +
         "(?i:.*(?<![a-z])((change|replace)[-_ ]?(me|this|with)(?![a-z])|your[-_ ].*(token|secret)).*)");
+
+    /** The beginnings and ends that a name of a file has, and a random token has not. */
+    private static final Pattern PATH = Pattern.compile(
+        "(\\.{1,2}[/\\\\]|~/|[A-Za-z]:\\\\[\\w .-]+\\\\|(file|classpath):).*|" +
+        "[\\w./-]*/[\\w.-]+\\.(token|txt|key|secret)");
 
     private HttpToken()
     {
@@ -51,6 +58,12 @@ public final class HttpToken
                     "random token");
                 return null;
             }
+            if (isPath(token))
+            {
+                problems.add("is the name of a file, which anybody could guess. To take the token from that file, " +
+                    "write @ before its name");
+                return null;
+            }
             if (token.length() >= MIN_LENGTH)
             {
                 return token;
@@ -64,6 +77,25 @@ public final class HttpToken
                 "cannot read " + fileOf(setting) + " (" + FileErrors.explain(ex) + ")");
         }
         return null;
+    }
+
+    /**
+     * Whether a token is the name of a file, also of one that is missing. A random token in Base64 may begin with a
+     * slash and have further ones, but its first part is no directory of this machine.
+     */
+    public static boolean isPath(final String token)
+    {
+        final String text = TypedText.unquoted(token);
+        try
+        {
+            final Path path = Path.of(text);
+            return PATH.matcher(text).matches() || Files.exists(path) || path.getNameCount() > 1 &&
+                Files.isDirectory(path.isAbsolute() ? path.getRoot().resolve(path.getName(0)) : path.getName(0));
+        }
+        catch (final InvalidPathException ignore)
+        {
+            return false;
+        }
     }
 
     /**

@@ -7,8 +7,6 @@ import java.util.stream.Collectors;
 /** Writes maps, lists, strings, numbers, booleans and null as JSON (RFC 8259). */
 public final class Json
 {
-    private static final int DELETE = 0x7F;
-
     private Json()
     {
     }
@@ -39,9 +37,9 @@ public final class Json
             {
                 text.append('\\').appendCodePoint(c);
             }
-            else if (c < ' ' || DELETE == c || Character.SURROGATE == Character.getType(c))
+            else if (Character.isISOControl(c) || Character.SURROGATE == Character.getType(c))
             {
-                // A single surrogate has no encoding in UTF-8.
+                // Terminals also obey U+0080 to U+009F. A single surrogate has no encoding in UTF-8.
                 text.append(String.format("\\u%04x", c));
             }
             else

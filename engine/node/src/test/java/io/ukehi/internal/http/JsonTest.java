@@ -20,4 +20,10 @@ class JsonTest
         value.put("nested", Map.of("flags", List.of(true, false), "none", Map.of(), "empty", List.of()));
         assertEquals(value, new JSONObject(Json.of(value)).toMap());
     }
+
+    @Test
+    void shouldEscapeEveryCharacterThatATerminalObeys()
+    {
+        assertEquals("\"\\u001b\\u007f\\u009b\"", Json.of("\u001b\u007f\u009b"));
+    }
 }

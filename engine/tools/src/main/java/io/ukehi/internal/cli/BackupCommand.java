@@ -175,6 +175,10 @@ final class BackupCommand extends ClusterCommand
             throw new IllegalStateException("a backup needs the token of the members: set ukehi.http.token on them " +
                 "(in a program also ukehi.http.endpoint), and --token or UKEHI_HTTP_TOKEN here");
         }
+        if (null != token && HttpToken.isPath(token))
+        {
+            throw new IllegalStateException("--token is the name of a file: write @ before it");
+        }
         return HttpToken.resolve(given);
     }
 

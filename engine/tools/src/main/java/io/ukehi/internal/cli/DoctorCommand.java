@@ -11,10 +11,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 /** {@code ukehi doctor --config FILE}: says what would keep a member from running well on this machine. */
 @Command(
@@ -24,11 +24,8 @@ import picocli.CommandLine.Option;
         "if the member would not start or could not be reached.")
 final class DoctorCommand implements Callable<Integer>
 {
-    @Option(
-        names = {"-c", "--config"},
-        paramLabel = "FILE",
-        description = "The member's settings. Without it, properties and environment alone.")
-    private Path config;
+    @Mixin
+    private ConfigOption config;
 
     @Mixin
     private Output output;
@@ -36,11 +33,12 @@ final class DoctorCommand implements Callable<Integer>
     @Override
     public Integer call() throws IOException
     {
-        final NodeContext context = null == config ? new NodeContext() : NodeContext.load(config);
+        final NodeContext context = config.newContext();
         context.stateMachine(new KvStateMachine()).conclude();
         final List<Finding> findings = new ArrayList<>();
         findings.add(Finding.ok("settings", "member " + context.memberId() + " of " + context.members()));
         context.settingsWarnings().forEach(warning -> findings.add(Finding.warning("settings", warning)));
+        Optional.ofNullable(config.warning()).ifPresent(warning -> findings.add(Finding.warning("settings", warning)));
         Addresses.check(context, findings);
         Exposure.check(context, findings);
         final Path data = Path.of(context.dataDirectoryName());

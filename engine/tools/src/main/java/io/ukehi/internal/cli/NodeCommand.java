@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.agrona.LangUtil;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code ukehi node --config FILE}: runs one member with the store or the echo until a signal stops it. */
@@ -45,11 +46,8 @@ final class NodeCommand implements Callable<Integer>
     private static final String MAX_HEADERS_PROP_NAME = "sun.net.httpserver.maxReqHeaderSize";
     private static final String MAX_HEADERS_LENGTH = "32768";
 
-    @Option(
-        names = {"-c", "--config"},
-        paramLabel = "FILE",
-        description = "Settings, as in src/main/dist/node.properties. Without it, properties and environment alone.")
-    private Path config;
+    @Mixin
+    private ConfigOption config;
 
     @Option(
         names = "--echo",
@@ -64,7 +62,7 @@ final class NodeCommand implements Callable<Integer>
     {
         try
         {
-            final NodeContext context = null == config ? new NodeContext() : NodeContext.load(config);
+            final NodeContext context = config.newContext();
             if (null == context.httpEndpoint())
             {
                 context.httpEndpoint("localhost");
@@ -139,6 +137,10 @@ final class NodeCommand implements Callable<Integer>
         System.getProperties().putIfAbsent(
             MAX_CONNECTIONS_PROP_NAME, Integer.toString(TcpLimits.MACHINE.httpServerConnections()));
         System.getProperties().putIfAbsent(MAX_HEADERS_PROP_NAME, MAX_HEADERS_LENGTH);
+        if (null != config.warning())
+        {
+            System.out.println(EventLine.of(EventLine.Level.WARN, config.warning()));
+        }
         try (StopSignal stop = new StopSignal();
             UkehiGroups groups = launch())
         {

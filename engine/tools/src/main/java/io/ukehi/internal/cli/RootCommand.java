@@ -20,6 +20,7 @@ import io.ukehi.internal.cli.offline.RecoverQuorumCommand;
 import io.ukehi.internal.cli.offline.ReplayCommand;
 import io.ukehi.internal.cli.offline.RestoreCommand;
 import io.ukehi.internal.cli.offline.WalCommand;
+import io.ukehi.internal.events.EventLine;
 import io.ukehi.internal.os.FileErrors;
 import io.ukehi.internal.settings.TypedText;
 import io.ukehi.kv.KvException;
@@ -271,8 +272,8 @@ final class RootCommand
         {
             throw failure;
         }
-        commandLine.getErr().println("ukehi: " + (failure instanceof final IOException ofFile ?
-            FileErrors.explain(ofFile) : failure.getMessage()));
+        commandLine.getErr().println(EventLine.printable("ukehi: " + (failure instanceof final IOException ofFile ?
+            FileErrors.explain(ofFile) : failure.getMessage())));
         return failure instanceof OutcomeUnknownException ?
             ClusterOptions.EXIT_UNKNOWN : commandLine.getCommandSpec().exitCodeOnExecutionException();
     }

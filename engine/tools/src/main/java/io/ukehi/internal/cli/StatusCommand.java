@@ -12,6 +12,7 @@ import io.ukehi.internal.cli.common.ClusterCommand;
 import io.ukehi.internal.cli.common.Output;
 import io.ukehi.internal.cli.common.SecondsConverter;
 import io.ukehi.internal.report.VersionText;
+import io.ukehi.raft.MemberState;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,8 +31,9 @@ import picocli.CommandLine.Option;
     name = "status",
     description = "Prints the status of each member, in each group if there are several. Exit code 1 if there is no " +
         "leader, a member does not answer or its certificate has expired, a voter has long been cut off or has lost " +
-        "its data, the members' states differ, a member waits at a failed entry, or members belong to different " +
-        "clusters, or to another one than ukehi.client.cluster.identity names.")
+        "its data, a listed node was never added or has been removed, the members' states differ, a member waits at " +
+        "a failed entry, or members belong to different clusters, or to another one than " +
+        "ukehi.client.cluster.identity names.")
 final class StatusCommand extends ClusterCommand
 {
     private static final double MIB = 1 << 20;
@@ -101,7 +103,26 @@ final class StatusCommand extends ClusterCommand
         return status.leaderId() > 0 && status.silent().isEmpty() && status.clusters().size() < 2 &&
             0 == leaderOf(status).quorum().cutOffId() && status.members().stream().allMatch(member ->
             0 == member.checks().differentIndex() && 0 == member.checks().undecidedIndex() &&
-            !member.quorum().isReplaced());
+            !member.quorum().isReplaced()) && outsiders(status).isEmpty();
+    }
+
+    /**
+     * The nodes that answer, follow no leader, and cannot be among the leader's voters. A voter that only restarts or
+     * is being founded is none of them.
+     */
+    private static List<MemberStatus> outsiders(final ClusterStatus status)
+    {
+        final MemberStatus leader = leaderOf(status);
+        if (null == leader || 0 == leader.quorum().voters())
+        {
+            return List.of();
+        }
+        final MemberQuorum quorum = leader.quorum();
+        final long following = status.members().stream().filter(member -> member.leaderId() == leader.nodeId()).count();
+        return status.members().stream()
+            .filter(member -> member.leaderId() <= 0 && MemberState.RECOVERING != member.state())
+            .filter(member -> following >= quorum.voters() || 0 == member.identity())
+            .filter(member -> quorum.upToDate() == quorum.voters()).toList();
     }
 
     /** The leader knows the logs. The members themselves know their states, also if the leader runs 0.4.0. */
@@ -204,6 +225,8 @@ final class StatusCommand extends ClusterCommand
             System.out.println("Start all members: another one may have those entries. If the members without " +
                 "doubt cannot become a majority, see \"ukehi recover-quorum --help\".");
         }
+        outsiders(status).forEach(member -> System.out.printf("%6d  runs, but is no voter and follows no leader: add " +
+            "it with \"ukehi members add\", or stop it. A learner needs its peer port%n", member.nodeId()));
         status.members().forEach(StatusCommand::printSnapshots);
         status.members().forEach(StatusCommand::printLag);
         for (final int silent : status.silent())

@@ -13,6 +13,7 @@ import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -112,5 +113,32 @@ class DoctorCommandTest
         final Path file = Files.createFile(directory.resolve("file"));
         final String text = run(1, self(), file.resolve("data"));
         assertTrue(text.contains("problem  data directory: this user cannot write to " + file), text);
+    }
+
+    @Test
+    void shouldNameTheTargetOfALinkToADiskThatIsNotMounted() throws IOException
+    {
+        final Path link = Files.createSymbolicLink(directory.resolve("data"), directory.resolve("disk/data"));
+        assertTrue(run(1, self(), link).contains("is a link to " + directory.resolve("disk/data")));
+    }
+
+    @Test
+    void shouldTakeTheFileOfTheVariableOrSayThatItDoesNot() throws IOException
+    {
+        run(0, self(), directory.resolve("of-file"));
+        final Map<String, String> others =
+            Map.of("ukehi.member.id", "1", "ukehi.members", self(), "ukehi.data.dir", directory.toString());
+        System.setProperty("ukehi.config", directory.resolve("node.properties").toString());
+        try
+        {
+            assertTrue(Tool.run(0, "doctor").contains("of-file"));
+            others.forEach(System::setProperty);
+            assertTrue(Tool.run(0, "doctor").contains("UKEHI_CONFIG has no effect"));
+        }
+        finally
+        {
+            System.clearProperty("ukehi.config");
+            others.keySet().forEach(System::clearProperty);
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.ukehi.internal.aeron.member;
 
+import io.ukehi.internal.aeron.DeadLinks;
 import io.ukehi.internal.report.ErrorLog;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -64,7 +65,7 @@ public final class LinkErrors implements ErrorHandler
         }
         else
         {
-            errors.onError(error);
+            errors.onError(DeadLinks.explain(error));
         }
     }
 }

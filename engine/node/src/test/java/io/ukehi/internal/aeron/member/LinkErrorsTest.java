@@ -1,9 +1,11 @@
 package io.ukehi.internal.aeron.member;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.exceptions.AeronEvent;
+import io.ukehi.internal.aeron.DeadLinks;
 import io.ukehi.internal.report.ErrorLog;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -51,5 +53,15 @@ class LinkErrorsTest
         nowNs += LinkErrors.PAUSE_NS + 1;
         errors.onError(new IllegalStateException("refused 4"));
         assertEquals(List.of("refused 1", "lost 3", "refused 4"), told);
+    }
+
+    @Test
+    void shouldExplainADeadLinkWithoutAStackTrace()
+    {
+        final AeronEvent event = new AeronEvent(
+            "failed to send datagram to /10.0.0.2:9001, cause: java.net.SocketException: Network is unreachable");
+        errors.onError(event);
+        assertTrue(told.getFirst().startsWith("this machine cannot send to 10.0.0.2:9001 (Network is unreachable)"));
+        assertNull(DeadLinks.explain(event).getCause());
     }
 }

@@ -5,6 +5,7 @@ import io.ukehi.client.ClientTimeoutException;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.client.ClientEndpoint;
 import io.ukehi.internal.client.ClientErrors;
+import io.ukehi.internal.events.EventLine;
 import io.ukehi.internal.settings.Settings;
 import io.ukehi.internal.settings.TypedText;
 import io.ukehi.kv.KvClient;
@@ -320,6 +321,7 @@ public final class ClusterOptions
     public static ClientContext newClientContext()
     {
         return new ClientContext()
-            .errorHandler(ClientErrors.withoutEndOfDriver(error -> System.err.println("ukehi: " + error)));
+            .errorHandler(ClientErrors.withoutEndOfDriver(
+                error -> System.err.println(EventLine.printable("ukehi: " + EventLine.describe(error)))));
     }
 }

@@ -53,15 +53,22 @@ public final class LocalMember
         members = NodeAddress.parse(get("ukehi.members", ""), new ArrayList<>());
     }
 
-    static LocalMember find()
+    /** The file in {@code UKEHI_CONFIG}, or in its property; null if neither is set. */
+    public static Path namedFile()
     {
         final String named = System.getProperty(
             CONFIG_PROP_NAME, System.getenv(Settings.environmentName(CONFIG_PROP_NAME)));
+        return Strings.isEmpty(named) ? null : Path.of(TypedText.path(named));
+    }
+
+    static LocalMember find()
+    {
+        final Path named = namedFile();
         try
         {
-            if (!Strings.isEmpty(named))
+            if (null != named)
             {
-                return new LocalMember(System.getenv(), List.of(Path.of(TypedText.path(named))));
+                return new LocalMember(System.getenv(), List.of(named));
             }
             final Map<String, String> environment = variables(VARIABLES);
             environment.putAll(System.getenv());

@@ -8,6 +8,7 @@ import io.ukehi.client.UkehiClientException;
 import io.ukehi.internal.cli.common.ClusterCommand;
 import io.ukehi.internal.cli.common.ClusterOptions;
 import io.ukehi.internal.cli.kv.ImportReader.Entry;
+import io.ukehi.internal.events.EventLine;
 import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvCodec;
 import io.ukehi.kv.KvException;
@@ -57,7 +58,7 @@ public final class ImportCommand extends ClusterCommand
             }
             finally
             {
-                in.omissions().forEach(omission -> System.err.println("ukehi: " + omission));
+                in.omissions().forEach(omission -> System.err.println(EventLine.printable("ukehi: " + omission)));
             }
         }
         catch (final IOException | IllegalStateException | IllegalArgumentException | UkehiClientException |

@@ -1,0 +1,30 @@
+package io.ukehi.internal.aeron;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Aeron passes on the bare words of the operating system when a network link is down. This class explains them. */
+public final class DeadLinks
+{
+    private static final Pattern REASON = Pattern.compile("Network is (unreachable|down)|No route to host");
+    private static final Pattern ADDRESS = Pattern.compile("(?:datagram to /?|endpoint=)([^\\s,|]+)");
+
+    private DeadLinks()
+    {
+    }
+
+    /** Returns any other error as it is. The result has no cause, because a stack trace would add nothing. */
+    public static Throwable explain(final Throwable error)
+    {
+        final String text = String.valueOf(error.getMessage());
+        final Matcher reason = REASON.matcher(text);
+        if (!reason.find())
+        {
+            return error;
+        }
+        final Matcher address = ADDRESS.matcher(text);
+        return new IllegalStateException("this machine cannot send to " +
+            (address.find() ? address.group(1) : "a member or client") + " (" + reason.group() +
+            "): check its network link and its routes. Ukehi keeps trying");
+    }
+}
