@@ -31,10 +31,7 @@ abstract sealed class AsyncCall<T>
         this.hasOwnTimeout = hasOwnTimeout;
     }
 
-    /**
-     * A thread that submits commands. Its open commands keep this object, and once all have ended, a query of the
-     * thread has nothing to wait for.
-     */
+    /** A thread that submits commands. */
     static final class Caller
     {
         /** Only the thread itself uses it. */
@@ -43,7 +40,6 @@ abstract sealed class AsyncCall<T>
 
     static final class Command<T> extends AsyncCall<T>
     {
-        Caller caller;
         final CommandCall call;
         /** Makes the result, or throws why there is none. */
         final Function<Ended, T> result;

@@ -14,7 +14,10 @@ import io.ukehi.push.PushListener;
 import io.ukehi.raft.ReadConsistency;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.Map;
 import java.util.Objects;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
@@ -85,7 +88,9 @@ public final class AsyncClient implements AutoCloseable
     private final ClientContext ctx;
     private final Admission admission;
     private final Runner runner;
-    private final PerThread<AsyncCall.Caller> callers = new PerThread<>(AsyncCall.Caller::new);
+    private final PerThread<AsyncCall.Caller> callers = new PerThread<>(this::newCaller);
+    /** Keeps each caller for as long as both its thread and this client live. */
+    private final Map<Thread, AsyncCall.Caller> keptCallers = Collections.synchronizedMap(new WeakHashMap<>());
     private final long messageTimeoutNs;
 
     AsyncClient(final ClientContext ctx, final Function<Admission, Runner> start)
@@ -313,13 +318,16 @@ public final class AsyncClient implements AutoCloseable
         final AsyncCall.Command<T> call = new AsyncCall.Command<>(
             command.wrap(head, new UnsafeBuffer(bytes), 0, bytes.length), bytes.length, null != timeout, result);
         final CompletableFuture<T> future = call.future;
-        final AsyncCall.Caller caller = callers.get();
-        call.caller = caller;
         if (admit(call, nanos(timeout)))
         {
-            caller.lastCommand = call;
+            callers.get().lastCommand = call;
         }
         return future;
+    }
+
+    private AsyncCall.Caller newCaller()
+    {
+        return keptCallers.computeIfAbsent(Thread.currentThread(), thread -> new AsyncCall.Caller());
     }
 
     private static Duration own(final Duration timeout)

@@ -874,11 +874,22 @@ public final class UkehiClient implements AutoCloseable
     public AdminAnswer removeSender(final String name)
     {
         final AdminAnswer answer = calls.request(CommandHead.removing(name), new byte[0]).removal(name);
-        // The leader takes the name out of the request if the client has lost the role during its session.
-        final boolean isRefused = AdminOutcome.NO_SUCH_MEMBER == answer.outcome() &&
-            null != core.transport.port.keyProblems() &&
-            operator.senders(core.messageTimeoutNs).stream().anyMatch(sender -> name.equals(sender.name()));
-        return isRefused ? Ended.NOT_ADMIN : answer;
+        return AdminOutcome.NO_SUCH_MEMBER == answer.outcome() && isStillListed(name) ? Ended.NOT_ADMIN : answer;
+    }
+
+    /** The leader takes the name out of a removal if the client has lost the role admin during its session. */
+    private boolean isStillListed(final String name)
+    {
+        try
+        {
+            return null != core.transport.port.keyProblems() &&
+                operator.senders(core.messageTimeoutNs).stream().anyMatch(sender -> name.equals(sender.name()));
+        }
+        catch (final ClientTimeoutException ignore)
+        {
+            // Nothing was removed, and only the reason is unknown.
+            return false;
+        }
     }
 
     /**

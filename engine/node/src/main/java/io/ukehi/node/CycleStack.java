@@ -47,6 +47,10 @@ record CycleStack(List<StackTraceElement> frames)
      */
     String place()
     {
+        if (frames.isEmpty())
+        {
+            return "outside its duty cycle";
+        }
         final List<StackTraceElement> own =
             frames.stream().filter(frame -> !OF_OTHERS.matcher(frame.getClassName()).matches()).toList();
         if (!own.isEmpty())

@@ -238,7 +238,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
     private void start()
     {
         final String name = "member " + context.memberId();
-        hangs = new HangWatch(name, agent, () -> CycleStack.of(runner()), clock, errors);
+        hangs = new HangWatch(name, agent, storage.log.lastIndex(), this::stackOfCycle, clock, errors);
         helpers.start(agent.roleName(), hangs, new CommandWatch(
             name, agent, this::runner, context.electionTimeoutMinNs(), clock,
             (text, index) -> errors.onError(new SlowCommandException(text, index))));
@@ -445,6 +445,13 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
             invokedCycle.beginClose();
             invokedCycle.standIn();
         }
+    }
+
+    /** Null if the node has failed, or its program does not invoke it at the moment. */
+    private CycleStack stackOfCycle()
+    {
+        final Thread runner = runner();
+        return null == runner || null != agent.failure() ? null : CycleStack.of(runner);
     }
 
     /** The thread that runs the duty cycle; null if there is none. */

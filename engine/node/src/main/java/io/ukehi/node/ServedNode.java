@@ -62,6 +62,7 @@ final class ServedNode implements ServedMember
         private static final NodeCounters.Kind[] KINDS = NodeCounters.Kind.values();
 
         private final long[] values = new long[KINDS.length];
+        private final boolean hasDigest;
         private final int[] memberIds;
         /** If the node leads: up to which index each member's log is durable, as far as known. */
         final long[] memberIndexes;
@@ -74,9 +75,13 @@ final class ServedNode implements ServedMember
         long clusterIdentity;
         boolean isHeldByVoters;
 
-        /** @param memberIds the members that the report covers. */
-        Report(final int... memberIds)
+        /**
+         * @param hasDigest whether the report needs it. A digest may be slow, and probes come every few seconds.
+         * @param memberIds the members that the report covers.
+         */
+        Report(final boolean hasDigest, final int... memberIds)
         {
+            this.hasDigest = hasDigest;
             this.memberIds = memberIds;
             this.memberIndexes = new long[memberIds.length];
             this.isMemberHeard = new boolean[memberIds.length];
@@ -90,7 +95,7 @@ final class ServedNode implements ServedMember
                 values[i] = counters.get(KINDS[i]);
             }
             final Raft raft = replica.raft();
-            stateDigest = replica.stateDigest();
+            stateDigest = hasDigest ? replica.stateDigest() : 0;
             clusterIdentity = raft.clusterIdentity();
             isHeldByVoters = raft.isHeldByVoters();
             for (int i = 0; i < memberIds.length; i++)
@@ -205,7 +210,7 @@ final class ServedNode implements ServedMember
     @Override
     public String readinessProblem() throws InterruptedException
     {
-        final Report report = report();
+        final Report report = report(false);
         if (null == report)
         {
             return "the member does not answer";
@@ -268,14 +273,14 @@ final class ServedNode implements ServedMember
     }
 
     /** Null if the duty cycle does not answer, or does not run yet. */
-    private Report report(final int... memberIds) throws InterruptedException
+    private Report report(final boolean hasDigest, final int... memberIds) throws InterruptedException
     {
         final NodeAgent agent = parts.agent;
         if (null == agent)
         {
             return null;
         }
-        final Report report = new Report(memberIds);
+        final Report report = new Report(hasDigest, memberIds);
         agent.execute(replica -> report.fill(counters, replica));
         parts.wake();
         return report.await(REPORT_TIMEOUT_NS) ? report : null;
@@ -284,7 +289,7 @@ final class ServedNode implements ServedMember
     @Override
     public Map<String, Object> status() throws InterruptedException
     {
-        final Report report = report();
+        final Report report = report(true);
         if (null == report)
         {
             return null;
@@ -343,7 +348,7 @@ final class ServedNode implements ServedMember
         final NodeAgent agent = parts.agent;
         final Configuration members = null == agent ? Configuration.NONE : agent.member.configuration();
         final int[] ids = members.members();
-        final Report report = report(ids);
+        final Report report = report(false, ids);
         final List<Neighbour> neighbours = new ArrayList<>();
         for (int i = 0; i < ids.length; i++)
         {

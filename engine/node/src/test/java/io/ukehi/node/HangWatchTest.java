@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class HangWatchTest implements CommandWatch.Watched
 {
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long START_INDEX = 7;
     private static final List<StackTraceElement> BLOCKED = List.of(
         frame("java.util.concurrent.locks.ReentrantLock.lock"), frame("com.zaxxer.Pool.borrow"),
         frame("shop.Orders.writeAudit"), frame("shop.Orders.apply"), frame("io.ukehi.typed.TypedMachine.onCommand"),
@@ -21,10 +22,11 @@ class HangWatchTest implements CommandWatch.Watched
     private final List<Throwable> errors = new ArrayList<>();
     private List<StackTraceElement> frames = BLOCKED;
     private long nowNs;
-    private long index;
+    private long index = START_INDEX;
     private boolean isRecovering;
     private final HangWatch watch =
-        new HangWatch("member 1", this, () -> new CycleStack(frames), () -> nowNs, errors::add);
+        new HangWatch("member 1", this, START_INDEX,
+            () -> null == frames ? null : new CycleStack(frames), () -> nowNs, errors::add);
 
     private static StackTraceElement frame(final String method)
     {
@@ -63,7 +65,7 @@ class HangWatchTest implements CommandWatch.Watched
     @Test
     void shouldNameTheApplicationsCodeOnceAndRecoverWithTheCycle()
     {
-        assertNull(problemAfter(59));
+        assertNull(problemAfter(60));
         assertNotNull(problemAfter(100));
         assertEquals(1, errors.size());
         final String text = errors.getFirst().getMessage();
@@ -75,7 +77,7 @@ class HangWatchTest implements CommandWatch.Watched
     @Test
     void shouldCountNeitherALongCycleThatAppliesCommandsNorAPauseOfTheProcess()
     {
-        for (; index < 5; index++)
+        for (; index < START_INDEX + 5; index++)
         {
             assertNull(problemAfter(50));
         }
@@ -90,11 +92,26 @@ class HangWatchTest implements CommandWatch.Watched
         isRecovering = true;
         assertNull(problemAfter(600));
         isRecovering = false;
+        index = START_INDEX - 1;
+        assertNull(problemAfter(600), "a long command that was in the log at the start");
+        index++;
         frames = List.of(frame("shop.Orders.write"),
             frame(Class.forName("io.ukehi.internal.replica.ReplicaSnapshots").getName() + ".doWork"));
         assertNull(problemAfter(600));
-        frames = CycleStack.of(Thread.currentThread()).frames();
+        frames = null;
         assertNull(problemAfter(600));
         assertEquals(List.of(), errors);
+    }
+
+    @Test
+    void shouldNoticeAHangWhenOnlyProbesLookAndWhenTheThreadHasDied()
+    {
+        frames = List.of();
+        for (int i = 0; i < 6; i++)
+        {
+            assertNull(watch.problem());
+            nowNs += 10 * SECOND_NS;
+        }
+        assertNotNull(watch.problem());
     }
 }

@@ -126,6 +126,7 @@ class HttpSettingsTest
         for (final String text : List.of(
             file.toString(), "\"" + file + "\"", directory.resolve("not/mounted").toString(),
             "./secrets/admin-of-ukehi", "~/.config/ukehi/admin", "secrets/ukehi-admin.token", "file:/run/secrets/ukehi",
+            "$HOME/.ukehi/admin-of-all", "%APPDATA%\\ukehi\\admin", "ukehi-admin.token",
             "C:\\ProgramData\\ukehi\\admin"))
         {
             final List<String> problems = new ArrayList<>();

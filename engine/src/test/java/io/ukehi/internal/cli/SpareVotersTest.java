@@ -93,6 +93,17 @@ class SpareVotersTest
         Await.await(() -> nodes[1].health().isReady());
         status(0, first);
         final String said = status(1, members);
-        assertTrue(said.contains("2  runs, but is no voter") && said.contains("3  runs, but is no voter"), said);
+        assertTrue(said.contains("2  runs, but is no member") && said.contains("3  runs, but is no member"), said);
+    }
+
+    @Test
+    void shouldFailForAListedNodeThatWasRemoved()
+    {
+        Stream.of(1, 2, 3).forEach(id -> start(id, true));
+        status(0, members, "--wait", "1m");
+        Tool.run(0, "members", "remove", "3", "-e", members, "--timeout", "30");
+        Await.await(() -> nodes[3].counter(Kind.LEADER_ID) <= 0 && nodes[1].health().isReady());
+        final String said = status(1, members);
+        assertTrue(said.contains("3  runs, but is no member"), said);
     }
 }

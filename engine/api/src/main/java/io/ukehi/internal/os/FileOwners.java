@@ -3,6 +3,7 @@ package io.ukehi.internal.os;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
@@ -42,9 +43,23 @@ public final class FileOwners
 
     /**
      * Throws if another user controls where a path leads, because that user has created one of its parts in a directory
-     * to which all may write. Parts that do not exist yet are no obstacle, so check again after creating them.
+     * to which all may write. Parts that do not exist yet are no obstacle, so call {@link #confirm} afterwards.
      */
     public static void refuseIfPlanted(final Path path) throws IOException
+    {
+        walk(path, false);
+    }
+
+    /**
+     * As {@link #refuseIfPlanted}, for a path that has just been created. All its parts must exist, or another user
+     * could move a planted one out of the way for the moment of each check.
+     */
+    public static void confirm(final Path path) throws IOException
+    {
+        walk(path, true);
+    }
+
+    private static void walk(final Path path, final boolean mustExist) throws IOException
     {
         Path rest = path.toAbsolutePath();
         Path reached = rest.getRoot();
@@ -52,7 +67,10 @@ public final class FileOwners
         {
             // No part of it is a link, so ".." means its parent.
             reached = reached.resolve(rest.getName(i)).normalize();
-            refuseIfNamePlanted(reached);
+            if (!refuseIfNamePlanted(reached) && mustExist)
+            {
+                throw new NoSuchFileException(reached.toString());
+            }
             if (Files.isSymbolicLink(reached))
             {
                 final Path target = reached.resolveSibling(Files.readSymbolicLink(reached));
@@ -64,21 +82,22 @@ public final class FileOwners
         }
     }
 
-    /** As {@link #refuseIfPlanted}, for only the last part of an absolute path. */
-    static void refuseIfNamePlanted(final Path file) throws IOException
+    /** As {@link #refuseIfPlanted}, for only the last part of an absolute path. Returns whether that exists. */
+    static boolean refuseIfNamePlanted(final Path file) throws IOException
     {
         final Path directory = file.getParent();
-        if (!hasOwners(file) || null == directory || !Files.exists(file, NOFOLLOW_LINKS) ||
-            SHARED_MODE != ((int)Files.getAttribute(directory, "unix:mode") & SHARED_MODE))
+        final boolean exists = Files.exists(file, NOFOLLOW_LINKS);
+        if (exists && hasOwners(file) && null != directory &&
+            SHARED_MODE == ((int)Files.getAttribute(directory, "unix:mode") & SHARED_MODE))
         {
-            return;
+            final int owner = uidOf(file);
+            if (ROOT != owner && ownUid() != owner && (int)Files.getAttribute(directory, UID) != owner)
+            {
+                throw new IOException(file + " belongs to another user, in a directory to which all may write: " +
+                    "choose another name, or run as " + Files.getOwner(file, NOFOLLOW_LINKS).getName());
+            }
         }
-        final int owner = uidOf(file);
-        if (ROOT != owner && ownUid() != owner && (int)Files.getAttribute(directory, UID) != owner)
-        {
-            throw new IOException(file + " belongs to another user, in a directory to which all may write: choose " +
-                "another name, or run as " + Files.getOwner(file, NOFOLLOW_LINKS).getName());
-        }
+        return exists;
     }
 
     private static boolean hasOwners(final Path file)

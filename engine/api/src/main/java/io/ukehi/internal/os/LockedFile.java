@@ -90,9 +90,9 @@ public final class LockedFile implements Closeable
         }
         catch (final FileAlreadyExistsException ignore)
         {
-            // The file was not opened, so no lock on it has ended. Another user may have created it just now.
-            FileOwners.refuseIfPlanted(path);
+            // The file was not opened, so no lock on it has ended.
         }
+        FileOwners.confirm(path);
         return open(path);
     }
 

@@ -184,11 +184,21 @@ public final class OutputFile
             {
                 throw new IOException(file + " is a link that leads in a circle: correct it");
             }
-            FileOwners.refuseIfNamePlanted(target);
+            refuseIfPlanted(target);
             target = target.resolveSibling(Files.readSymbolicLink(target));
         }
-        FileOwners.refuseIfNamePlanted(target);
+        refuseIfPlanted(target);
         return target;
+    }
+
+    /** Root may write a new file into another user's directory in {@code /tmp}, but trusts none that it finds there. */
+    private static void refuseIfPlanted(final Path file) throws IOException
+    {
+        if (Files.exists(file, LinkOption.NOFOLLOW_LINKS) && !FileOwners.isOwn(file))
+        {
+            FileOwners.refuseIfPlanted(file.getParent());
+            FileOwners.refuseIfNamePlanted(file);
+        }
     }
 
     /** A descriptor that the caller has not passed on may be one of the JVM's own files. Linux shows how it is open. */
@@ -229,7 +239,7 @@ public final class OutputFile
         // Read now and checked again, because another user could take the name while the content is written.
         final PosixFileAttributes before = hasModes && Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS) ?
             Files.readAttributes(target, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS) : null;
-        FileOwners.refuseIfNamePlanted(target);
+        refuseIfPlanted(target);
         final boolean isHidden = hasModes && Access.USUAL != access;
         final FileAttribute<?>[] mode = !isHidden ? new FileAttribute<?>[0] :
             new FileAttribute<?>[]{PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))};

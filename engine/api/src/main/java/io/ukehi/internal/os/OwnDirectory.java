@@ -64,7 +64,7 @@ public final class OwnDirectory
             }
         }
         // Another user may have been quicker to create a parent.
-        FileOwners.refuseIfPlanted(parent);
+        FileOwners.confirm(directory);
     }
 
     /** Deletes a file or a tree that Ukehi has made. Returns whether it is gone. */

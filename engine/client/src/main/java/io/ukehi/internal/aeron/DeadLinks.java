@@ -25,6 +25,7 @@ public final class DeadLinks
         final Matcher address = ADDRESS.matcher(text);
         return new IllegalStateException("this machine cannot send to " +
             (address.find() ? address.group(1) : "a member or client") + " (" + reason.group() +
-            "): check its network link and its routes. Ukehi keeps trying");
+            "): check its network link and its routes" + (null == reason.group(1) ?
+            ", and that the other machine runs and its firewall accepts the port" : "") + ". Ukehi keeps trying");
     }
 }

@@ -89,11 +89,7 @@ public final class AeronLink implements AutoCloseable
         directoryName = context.aeronDirectoryName();
         aeron = Aeron.connect(
             context.errorHandler(ClientErrors.ofLink(ctx)).threadFactory(Thread.ofPlatform().daemon().factory()));
-        if (NamedDirectory.isPlanted(directoryName))
-        {
-            // Aeron has waited for a driver, and another user has started one meanwhile.
-            throw new IllegalStateException(NamedDirectory.absence(directoryName));
-        }
+        NamedDirectory.checkConnected(aeron);
         driverStartMs = DriverFiles.read(directoryName, DriverFiles::startMs);
     }
 

@@ -160,7 +160,7 @@ final class IpcWatcher implements AutoCloseable
         if (probe.hasFoundMember() && link.tryOpen())
         {
             final LocalDriver found = LocalDriver.of(link.directoryName, link.files.counters());
-            if (null != settings.securityDirectoryName() && !found.isSecured())
+            if (null != settings.securityDirectoryName() && (!found.isSecured() || found.isExternal()))
             {
                 problem = "the client has a certificate, and the member in " + link.directoryName + " has no " +
                     "security. Check ukehi.client.aeron.dir, and the member's ukehi.security.dir";

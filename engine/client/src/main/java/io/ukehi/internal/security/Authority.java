@@ -40,6 +40,8 @@ public final class Authority
     public static final Duration CLOCK_SLACK = Duration.ofHours(1);
     public static final String KEY_FILE = "ca.key";
 
+    private static final String FIRST = "put the certificate of the CA that signs first, or put its key back";
+
     static final String SERVER_USE = "06082b06010505070301";
     static final String CLIENT_USE = "06082b06010505070302";
 
@@ -67,7 +69,8 @@ public final class Authority
     public Authority(final Path directory) throws IOException, GeneralSecurityException
     {
         // The user who has planted it could supply the CA, and so sign any certificate.
-        FileOwners.refuseIfPlanted(directory);
+        FileOwners.refuseIfPlanted(directory.resolve(Credentials.CA_FILE));
+        FileOwners.refuseIfPlanted(directory.resolve(KEY_FILE));
         FileErrors.refuseBrokenLink(directory.resolve(KEY_FILE));
         final Path certificateFile = directory.resolve(Credentials.CA_FILE);
         final Path keyFile = directory.resolve(KEY_FILE);
@@ -78,7 +81,7 @@ public final class Authority
             final X500Principal name = new X500Principal("CN=Ukehi CA " + HexFormat.of().toHexDigits(RANDOM.nextInt()));
             final KeyPair keys = newKeys();
             final Instant now = Instant.now();
-            FileOwners.refuseIfPlanted(Files.createDirectories(directory));
+            FileOwners.confirm(Files.createDirectories(directory));
             write(keyFile, Pem.of("PRIVATE KEY", keys.getPrivate().getEncoded()), Access.PRIVATE);
             write(certificateFile, certify(name, keys.getPrivate(), name, keys, now.minus(CLOCK_SLACK),
                 now.plus(LIFETIME), extension(BASIC_CONSTRAINTS, Der.hex("30060101ff020100")),
@@ -104,10 +107,11 @@ public final class Authority
         // The id is an octet string within another one.
         final byte[] wrapped = own.getExtensionValue("2.5.29.14");
         keyId = null == wrapped ? idOf(own.getPublicKey()) : Arrays.copyOfRange(wrapped, 4, wrapped.length);
-        key = Der.privateKey(TextFile.read(keyFile), own.getPublicKey());
+        key = Der.privateKey(TextFile.read(keyFile), own.getPublicKey(), FIRST);
         if (!"EC".equals(key.getAlgorithm()) || !Credentials.arePair(key, own))
         {
-            throw new KeyException(keyFile + " is not the EC key of the first certificate in " + certificateFile);
+            throw new KeyException(
+                keyFile + " is not the EC key of the first certificate in " + certificateFile + ": " + FIRST);
         }
     }
 
@@ -177,7 +181,7 @@ public final class Authority
             extension(EXTENDED_KEY_USAGE, Der.of(SEQUENCE, Der.hex(uses))),
             extension(SUBJECT_KEY_ID, Der.of(OCTET_STRING, idOf(keys.getPublic()))),
             extension(AUTHORITY_KEY_ID, Der.of(SEQUENCE, Der.of(KEY_ID_TAG, keyId))));
-        Files.createDirectories(directory);
+        FileOwners.confirm(Files.createDirectories(directory));
         write(directory.resolve(Credentials.KEY_FILE), Pem.of("PRIVATE KEY", keys.getPrivate().getEncoded()),
             Access.PRIVATE);
         write(directory.resolve(Credentials.CERTIFICATE_FILE), issued, Access.PUBLIC);

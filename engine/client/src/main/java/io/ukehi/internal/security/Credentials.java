@@ -1,6 +1,7 @@
 package io.ukehi.internal.security;
 
 import io.ukehi.internal.os.FileErrors;
+import io.ukehi.internal.os.FileOwners;
 import io.ukehi.internal.os.TextFile;
 import io.ukehi.internal.settings.TypedText;
 import io.ukehi.statemachine.ClientIdentity;
@@ -65,6 +66,8 @@ public final class Credentials
     private static final Pattern COMMON_NAME =
         Pattern.compile("(?i)(?:^|[,/=]\\s*)CN\\s*=\\s*([^,]+?)(?=/\\w+=|,|$)");
 
+    private static final String OTHER_KEY =
+        "copy both files again, and check that " + CERTIFICATE_FILE + " is not that of a CA";
     private static final String SERVER_USE = "1.3.6.1.5.5.7.3.1";
     private static final String CLIENT_USE = "1.3.6.1.5.5.7.3.2";
     private static final int DNS_NAME = 2;
@@ -98,6 +101,8 @@ public final class Credentials
         {
             try
             {
+                // The user who has planted a file could supply a CA, and so get any role.
+                FileOwners.refuseIfPlanted(directory.resolve(name));
                 return TextFile.read(directory.resolve(name)).replace(String.valueOf(TextFile.BYTE_ORDER_MARK), "");
             }
             catch (final NoSuchFileException ex)
@@ -151,7 +156,7 @@ public final class Credentials
     {
         this.texts = texts;
         chain = Pem.certificates(texts.certificate, CERTIFICATE_FILE);
-        key = keyOfFirst(texts.key, chain);
+        key = keyOfFirst(texts.key, chain, texts.certificate.contains("BEGIN PKCS"));
         authorityList = Pem.certificates(texts.authorities, CA_FILE);
         authorities.load(null, null);
         for (final X509Certificate authority : authorityList)
@@ -170,7 +175,8 @@ public final class Credentials
         sockets = context.getSocketFactory();
     }
 
-    private static PrivateKey keyOfFirst(final String pem, final List<X509Certificate> certificates)
+    private static PrivateKey keyOfFirst(
+        final String pem, final List<X509Certificate> certificates, final boolean isBundle)
         throws GeneralSecurityException
     {
         for (int i = 1; i < certificates.size(); i++)
@@ -179,14 +185,15 @@ public final class Credentials
             {
                 throw new KeyException(KEY_FILE + " is not the key of the first certificate in " + CERTIFICATE_FILE +
                     ", but of its certificate number " + (i + 1) + ": change their order, so that this process's " +
-                    "certificate comes before those of its CAs");
+                    "certificate comes before those of its CAs" + (isBundle ? ". \"openssl pkcs7 -print_certs\" " +
+                    "unpacks the bundle" : ""));
             }
         }
-        final PrivateKey found = Der.privateKey(pem, certificates.getFirst().getPublicKey());
+        final PrivateKey found = Der.privateKey(pem, certificates.getFirst().getPublicKey(), OTHER_KEY);
         if (!arePair(found, certificates.getFirst()))
         {
-            throw new KeyException(KEY_FILE + " is not the key of the first certificate in " + CERTIFICATE_FILE +
-                ": copy both files again, and check that " + CERTIFICATE_FILE + " is not that of a CA");
+            throw new KeyException(KEY_FILE + " is not the key of the first certificate in " + CERTIFICATE_FILE + ": " +
+                OTHER_KEY);
         }
         return found;
     }
@@ -195,7 +202,7 @@ public final class Credentials
     {
         try
         {
-            return arePair(Der.privateKey(pem, certificate.getPublicKey()), certificate);
+            return arePair(Der.privateKey(pem, certificate.getPublicKey(), OTHER_KEY), certificate);
         }
         catch (final GeneralSecurityException ignore) // The key is of another kind.
         {

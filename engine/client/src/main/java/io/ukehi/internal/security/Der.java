@@ -71,7 +71,8 @@ final class Der
     }
 
     /** Reads a key as PKCS #8, or in the older forms for RSA and EC that OpenSSL and cert-manager write. */
-    static PrivateKey privateKey(final String pem, final PublicKey publicKey) throws GeneralSecurityException
+    static PrivateKey privateKey(final String pem, final PublicKey publicKey, final String remedy)
+        throws GeneralSecurityException
     {
         final Matcher block = KEY.matcher(pem);
         if (!block.find())
@@ -89,8 +90,8 @@ final class Der
         catch (final IllegalArgumentException | InvalidKeySpecException ex)
         {
             throw new KeyException(
-                "the key is damaged, or is no " + publicKey.getAlgorithm() + " key as that of the first certificate: " +
-                "copy both files again, and check that the certificate is not that of a CA", ex);
+                "the key is damaged, or does not fit the " + publicKey.getAlgorithm() + " key of the first " +
+                "certificate: " + remedy, ex);
         }
     }
 

@@ -50,13 +50,16 @@ public final class DriverDirectory implements AutoCloseable
     private static final int MAX_NAMES = COUNTED_NAMES + 3;
 
     private final String name;
+    /** Where the files are. It differs from the name only if the user has named a link. */
+    private final Path real;
     /** Null for a directory that no other process removes. */
     private final LockedFile lock;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
-    private DriverDirectory(final String name, final LockedFile lock)
+    private DriverDirectory(final String name, final Path real, final LockedFile lock)
     {
         this.name = name;
+        this.real = real;
         this.lock = lock;
     }
 
@@ -145,7 +148,7 @@ public final class DriverDirectory implements AutoCloseable
                     throw new FileAlreadyExistsException(left.toString());
                 }
             }
-            return new DriverDirectory(name, lock);
+            return new DriverDirectory(name, real, lock);
         }
         catch (final IOException | RuntimeException ex)
         {
@@ -244,7 +247,7 @@ public final class DriverDirectory implements AutoCloseable
     {
         try
         {
-            new DriverDirectory(name, lockExisting(Path.of(name + LOCK))).close();
+            new DriverDirectory(name, Path.of(name).toAbsolutePath(), lockExisting(Path.of(name + LOCK))).close();
         }
         catch (final IOException ignore)
         {
@@ -308,15 +311,14 @@ public final class DriverDirectory implements AutoCloseable
         {
             return;
         }
-        final Path path = Path.of(name);
-        if (null == lock && Files.isSymbolicLink(path))
+        if (real.equals(Path.of(name).toAbsolutePath()))
         {
-            // The link that the user has named must still lead to a directory at the next start.
-            OwnDirectory.clear(path.resolve("."), DriverDirectory::isOfDriver);
+            OwnDirectory.delete(real, DriverDirectory::isOfDriver);
         }
         else
         {
-            OwnDirectory.delete(path, DriverDirectory::isOfDriver);
+            // The link that the user has named must still lead to a directory at the next start.
+            OwnDirectory.clear(real, DriverDirectory::isOfDriver);
         }
         unlock(name, lock);
     }

@@ -1,5 +1,6 @@
 package io.ukehi.internal.archive;
 
+import io.ukehi.internal.os.FileErrors;
 import io.ukehi.internal.os.FileOwners;
 import io.ukehi.internal.os.Platform;
 import java.io.IOException;
@@ -39,6 +40,7 @@ public record FileArchive(Path root) implements ArchiveDirectory
         }
         catch (final NoSuchFileException ignore)
         {
+            FileErrors.refuseBrokenLink(root.resolve(directory));
             return null;
         }
         catch (final UncheckedIOException ex)
@@ -56,8 +58,9 @@ public record FileArchive(Path root) implements ArchiveDirectory
     /** A user who has planted the archive's directory could direct a write or a deletion at other files. */
     private Path toChange(final String name) throws IOException
     {
-        FileOwners.refuseIfPlanted(root);
-        return root.resolve(name);
+        final Path file = root.resolve(name);
+        FileOwners.refuseIfPlanted(file);
+        return file;
     }
 
     private void create(final Path directory) throws IOException
@@ -157,7 +160,7 @@ public record FileArchive(Path root) implements ArchiveDirectory
             channel.force(false);
             channel.close();
 
-            final Path target = root.resolve(name).toAbsolutePath();
+            final Path target = toChange(name).toAbsolutePath();
             if (!Files.exists(target))
             {
                 // If the draft's directory has vanished, this must not create it again.

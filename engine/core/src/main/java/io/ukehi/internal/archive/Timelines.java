@@ -88,7 +88,7 @@ public final class Timelines implements AutoCloseable
     private Path directoryOfGroup()
     {
         final Map<Integer, Path> groups = new HashMap<>();
-        for (int id = 0; Files.isDirectory(path.resolve("group-" + id)); id++)
+        for (int id = 0; ReadOnlyStorage.isPresent(path.resolve("group-" + id)); id++)
         {
             groups.put(id, path.resolve("group-" + id));
         }
@@ -136,7 +136,7 @@ public final class Timelines implements AutoCloseable
         final Path directory, final IdentityFile.Identity owner, final long commitIndex)
     {
         final Path snapshots = directory.resolve(SnapshotStore.DIRECTORY);
-        final SnapshotManifest manifest = !Files.isDirectory(snapshots) ? null : SnapshotStore.newestIntact(
+        final SnapshotManifest manifest = !ReadOnlyStorage.isPresent(snapshots) ? null : SnapshotStore.newestIntact(
             new ReadOnlyStorage(snapshots), new SnapshotConfig(owner.clusterId(), owner.groupId(),
             SnapshotConfig.CHUNK_LENGTH_DEFAULT, SnapshotConfig.RETENTION_DEFAULT), () -> false).orElse(null);
 

@@ -25,6 +25,24 @@ public final class ReadOnlyStorage implements Storage
         this.directory = directory;
     }
 
+    /**
+     * Whether a directory exists that a member may lack, such as that of its snapshots.
+     *
+     * @throws StorageException if it is a link to nothing, because its files may then be on a disk that is not mounted.
+     */
+    public static boolean isPresent(final Path directory)
+    {
+        try
+        {
+            FileErrors.refuseBrokenLink(directory);
+            return Files.isDirectory(directory);
+        }
+        catch (final IOException ex)
+        {
+            throw new StorageException(ex.getMessage(), ex);
+        }
+    }
+
     @Override
     public String[] list()
     {

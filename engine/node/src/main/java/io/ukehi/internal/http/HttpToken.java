@@ -28,8 +28,8 @@ public final class HttpToken
 
     /** The beginnings and ends that a name of a file has, and a random token has not. */
     private static final Pattern PATH = Pattern.compile(
-        "(\\.{1,2}[/\\\\]|~/|[A-Za-z]:\\\\[\\w .-]+\\\\|(file|classpath):).*|" +
-        "[\\w./-]*/[\\w.-]+\\.(token|txt|key|secret)");
+        "(\\.{1,2}[/\\\\]|~/|\\$[A-Z]{3,}/|%\\w+%[/\\\\]|[A-Za-z]:\\\\[\\w .-]+\\\\|(file|classpath):).*|" +
+        "[\\w./-]+\\.(token|txt)|[\\w./-]*/[\\w.-]+\\.(key|secret)");
 
     private HttpToken()
     {
@@ -86,10 +86,14 @@ public final class HttpToken
     public static boolean isPath(final String token)
     {
         final String text = TypedText.unquoted(token);
+        if (PATH.matcher(text).matches())
+        {
+            return true;
+        }
         try
         {
             final Path path = Path.of(text);
-            return PATH.matcher(text).matches() || Files.exists(path) || path.getNameCount() > 1 &&
+            return Files.exists(path) || path.getNameCount() > 1 &&
                 Files.isDirectory(path.isAbsolute() ? path.getRoot().resolve(path.getName(0)) : path.getName(0));
         }
         catch (final InvalidPathException ignore)

@@ -148,7 +148,7 @@ final class DemoCommand implements Callable<Integer>, LoadObserver
                 .setting("ukehi.max.command.length", MAX_COMMAND_LENGTH)
                 .setting("ukehi.max.append.length", MAX_COMMAND_LENGTH);
             fsyncNs = Durability.ASYNC == durability ? 0 : FsyncProbe.medianNs(scratch.path());
-            return run(driverDirectory.name());
+            return run();
         }
     }
 
@@ -164,7 +164,7 @@ final class DemoCommand implements Callable<Integer>, LoadObserver
         }
     }
 
-    private int run(final String aeronDirectory) throws IOException
+    private int run() throws IOException
     {
         System.out.printf("%d members, a process each, on loopback UDP; logs in %s, durability %s%n",
             SIZE, directory, durability);
@@ -174,7 +174,6 @@ final class DemoCommand implements Callable<Integer>, LoadObserver
         try (UkehiClient connected = UkehiClient.connect(ClusterOptions.newClientContext()
             .embeddedDriver(true)
             .useDriverInvoker(true)
-            .aeronDirectoryName(aeronDirectory)
             .endpoints(cluster.endpoints())
             .maxCommandLength(MAX_COMMAND_LENGTH)
             .connectTimeoutNs(TimeUnit.SECONDS.toNanos(30))

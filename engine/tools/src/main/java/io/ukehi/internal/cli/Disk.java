@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -48,6 +49,13 @@ final class Disk
         {
             FileErrors.refuseBrokenLink(directory);
             FileOwners.refuseIfPlanted(directory);
+            for (final String name : Objects.requireNonNullElse(directory.toFile().list(), new String[0]))
+            {
+                if (WRITTEN.matcher(name).matches() || name.startsWith("snapshot"))
+                {
+                    FileErrors.refuseBrokenLink(directory.resolve(name));
+                }
+            }
         }
         catch (final IOException ex)
         {

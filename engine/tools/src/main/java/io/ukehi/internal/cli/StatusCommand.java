@@ -12,7 +12,6 @@ import io.ukehi.internal.cli.common.ClusterCommand;
 import io.ukehi.internal.cli.common.Output;
 import io.ukehi.internal.cli.common.SecondsConverter;
 import io.ukehi.internal.report.VersionText;
-import io.ukehi.raft.MemberState;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -95,7 +94,7 @@ final class StatusCommand extends ClusterCommand
     private boolean isGood(final List<StatusSource.Group> groups)
     {
         return groups.stream().allMatch(group -> !group.isForeign() && !group.isAnyLockedOut() &&
-            isHealthy(group.status()) && (null == waitSeconds || isWhole(group)));
+            group.outsiders().isEmpty() && isHealthy(group.status()) && (null == waitSeconds || isWhole(group)));
     }
 
     private static boolean isHealthy(final ClusterStatus status)
@@ -103,26 +102,7 @@ final class StatusCommand extends ClusterCommand
         return status.leaderId() > 0 && status.silent().isEmpty() && status.clusters().size() < 2 &&
             0 == leaderOf(status).quorum().cutOffId() && status.members().stream().allMatch(member ->
             0 == member.checks().differentIndex() && 0 == member.checks().undecidedIndex() &&
-            !member.quorum().isReplaced()) && outsiders(status).isEmpty();
-    }
-
-    /**
-     * The nodes that answer, follow no leader, and cannot be among the leader's voters. A voter that only restarts or
-     * is being founded is none of them.
-     */
-    private static List<MemberStatus> outsiders(final ClusterStatus status)
-    {
-        final MemberStatus leader = leaderOf(status);
-        if (null == leader || 0 == leader.quorum().voters())
-        {
-            return List.of();
-        }
-        final MemberQuorum quorum = leader.quorum();
-        final long following = status.members().stream().filter(member -> member.leaderId() == leader.nodeId()).count();
-        return status.members().stream()
-            .filter(member -> member.leaderId() <= 0 && MemberState.RECOVERING != member.state())
-            .filter(member -> following >= quorum.voters() || 0 == member.identity())
-            .filter(member -> quorum.upToDate() == quorum.voters()).toList();
+            !member.quorum().isReplaced());
     }
 
     /** The leader knows the logs. The members themselves know their states, also if the leader runs 0.4.0. */
@@ -161,6 +141,8 @@ final class StatusCommand extends ClusterCommand
         }
         final PrintStream remarks = output.isJson() ? System.err : System.out;
         group.notes().forEach(remarks::println);
+        group.outsiders().forEach(id -> remarks.printf("%6d  runs, but is no member of the cluster: add it with " +
+            "\"ukehi members add\", or stop it and leave it out of the endpoints%n", id));
         if (group.isForeign())
         {
             remarks.println(ClientContext.CLUSTER_IDENTITY_PROP_NAME + " names another cluster, " + group.allowed() +
@@ -225,8 +207,6 @@ final class StatusCommand extends ClusterCommand
             System.out.println("Start all members: another one may have those entries. If the members without " +
                 "doubt cannot become a majority, see \"ukehi recover-quorum --help\".");
         }
-        outsiders(status).forEach(member -> System.out.printf("%6d  runs, but is no voter and follows no leader: add " +
-            "it with \"ukehi members add\", or stop it. A learner needs its peer port%n", member.nodeId()));
         status.members().forEach(StatusCommand::printSnapshots);
         status.members().forEach(StatusCommand::printLag);
         for (final int silent : status.silent())

@@ -3,8 +3,11 @@ package io.ukehi.internal.cli;
 import io.ukehi.client.ClientConfigurationException;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.ClientTimeoutException;
+import io.ukehi.client.ClusterMember;
 import io.ukehi.client.ClusterStatus;
+import io.ukehi.client.MemberStatus;
 import io.ukehi.client.UkehiClient;
+import io.ukehi.client.UkehiClientException;
 import io.ukehi.internal.cli.common.ClusterOptions;
 import io.ukehi.internal.client.ClusterIdentities;
 import java.time.Duration;
@@ -36,10 +39,13 @@ final class StatusSource implements AutoCloseable
     /**
      * The status of a group.
      *
-     * @param answers of the members that have answered over HTTP.
-     * @param allowed the clusters that the settings name.
+     * @param answers   of the members that have answered over HTTP.
+     * @param allowed   the clusters that the settings name.
+     * @param outsiders the ids of the nodes that answer, but were never added or have been removed.
      */
-    record Group(int id, ClusterStatus status, List<HttpStatus.Answer> answers, ClusterIdentities allowed)
+    record Group(
+        int id, ClusterStatus status, List<HttpStatus.Answer> answers, ClusterIdentities allowed,
+        List<Integer> outsiders)
     {
         /** Lines with what members say only over HTTP. */
         List<String> notes()
@@ -125,18 +131,19 @@ final class StatusSource implements AutoCloseable
             null == firstAnswers || context.groups() > 1 ? ask(context) : firstAnswers;
         final List<HttpStatus.Answer> answers =
             asked.stream().filter(answer -> null != answer && context.groupId() == answer.groupId()).toList();
-        final Group overHttp = new Group(context.groupId(),
-            new ClusterStatus(answers.stream().map(HttpStatus.Answer::status).toList(), List.of()), answers, allowed);
+        final ClusterStatus status =
+            new ClusterStatus(answers.stream().map(HttpStatus.Answer::status).toList(), List.of());
         if (answers.size() == asked.size())
         {
-            return overHttp;
+            return new Group(context.groupId(), status, answers, allowed, outsiders(index, status));
         }
         try
         {
-            clients[index] = null == clients[index] ? UkehiClient.openForQueries(context) : clients[index];
+            client(index);
         }
         catch (final ClientConfigurationException ex)
         {
+            final Group overHttp = new Group(context.groupId(), status, answers, allowed, List.of());
             if (!overHttp.isAnyLockedOut())
             {
                 throw ex;
@@ -145,7 +152,35 @@ final class StatusSource implements AutoCloseable
             return overHttp;
         }
         final Duration timeout = isSilent ? Duration.ZERO : Duration.ofNanos(timeoutNs);
-        return new Group(context.groupId(), clients[index].clusterStatus(timeout), answers, allowed);
+        final ClusterStatus ofClient = client(index).clusterStatus(timeout);
+        return new Group(context.groupId(), ofClient, answers, allowed, outsiders(index, ofClient));
+    }
+
+    private UkehiClient client(final int index)
+    {
+        clients[index] = null == clients[index] ? UkehiClient.openForQueries(contexts.get(index)) : clients[index];
+        return clients[index];
+    }
+
+    /** A node that follows no leader may also be a member that restarts, so the leader's list of members decides. */
+    private List<Integer> outsiders(final int index, final ClusterStatus status)
+    {
+        final List<MemberStatus> unled = status.members().stream().filter(member -> member.leaderId() <= 0).toList();
+        if (unled.isEmpty() || status.leaderId() <= 0 || status.clusters().size() > 1)
+        {
+            return List.of();
+        }
+        try
+        {
+            final List<Integer> ids =
+                client(index).members(Duration.ofNanos(timeoutNs)).stream().map(ClusterMember::id).toList();
+            return unled.stream().map(MemberStatus::nodeId).filter(id -> !ids.isEmpty() && !ids.contains(id)).toList();
+        }
+        catch (final UkehiClientException ignore)
+        {
+            // Without a certificate only HTTP answers. That still shows a node which has never had a cluster.
+            return unled.stream().filter(member -> 0 == member.identity()).map(MemberStatus::nodeId).toList();
+        }
     }
 
     @Override

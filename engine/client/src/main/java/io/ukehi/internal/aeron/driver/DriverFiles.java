@@ -3,7 +3,11 @@ package io.ukehi.internal.aeron.driver;
 import io.aeron.CncFileDescriptor;
 import io.aeron.CommonContext;
 import java.io.File;
+import java.io.IOException;
 import java.nio.MappedByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -33,6 +37,8 @@ public final class DriverFiles implements AutoCloseable
     private final ManyToOneRingBuffer commands;
     private final UnsafeBuffer news;
     private final File[] needed;
+    /** Tells the directory from a later one of the same name. */
+    private final Object directoryKey;
     private long lookedNs;
     private long comparedNs;
     /** When the directory was changed last before it was found to hold these files. */
@@ -48,6 +54,19 @@ public final class DriverFiles implements AutoCloseable
         news = CncFileDescriptor.createToClientsBuffer(file, metaData);
         needed = Stream.of(CncFileDescriptor.CNC_FILE, "publications", "images")
             .map(name -> new File(directoryName, name)).filter(File::exists).toArray(File[]::new);
+        directoryKey = keyOfDirectory();
+    }
+
+    private Object keyOfDirectory()
+    {
+        try
+        {
+            return Files.readAttributes(directory.toPath(), BasicFileAttributes.class).fileKey();
+        }
+        catch (final IOException ignore)
+        {
+            return null;
+        }
     }
 
     /** Returns null if no driver has started in the directory. */
@@ -159,15 +178,14 @@ public final class DriverFiles implements AutoCloseable
             return null;
         }
         lookedNs = nowNs;
+        // Another user may have taken the name meanwhile, and would get the files of all new streams.
+        boolean isThere = Objects.equals(directoryKey, keyOfDirectory());
         for (final File each : needed)
         {
-            if (!each.exists())
-            {
-                return new IllegalStateException("somebody has removed its files in " + directoryName +
-                    ". If a session of this user has just ended, set RemoveIPC=no in /etc/systemd/logind.conf");
-            }
+            isThere &= each.exists();
         }
-        return null;
+        return isThere ? null : new IllegalStateException("somebody has removed its files in " + directoryName +
+            ". If a session of this user has just ended, set RemoveIPC=no in /etc/systemd/logind.conf");
     }
 
     @Override

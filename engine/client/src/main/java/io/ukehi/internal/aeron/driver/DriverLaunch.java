@@ -3,6 +3,7 @@ package io.ukehi.internal.aeron.driver;
 import io.aeron.CncFileDescriptor;
 import io.aeron.driver.MediaDriver;
 import io.ukehi.internal.os.FileErrors;
+import io.ukehi.internal.os.OwnDirectory;
 import io.ukehi.internal.shm.DriverDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -43,7 +44,13 @@ public final class DriverLaunch
             context.aeronDirectoryName(directory.name()).dirDeleteOnStart(false).dirDeleteOnShutdown(false));
         try
         {
-            if (!isHidden && outer.getFileSystem().supportedFileAttributeViews().contains("posix"))
+            if (isHidden)
+            {
+                // They stay closed even if somebody opens the outer directory by mistake.
+                OwnDirectory.adopt(outer.resolve("images"));
+                OwnDirectory.adopt(outer.resolve("publications"));
+            }
+            else if (outer.getFileSystem().supportedFileAttributeViews().contains("posix"))
             {
                 Files.setPosixFilePermissions(outer, Files.getPosixFilePermissions(inner));
             }

@@ -1,12 +1,16 @@
 package io.ukehi.internal.aeron.driver;
 
+import io.aeron.Aeron;
 import io.aeron.CommonContext;
+import io.ukehi.internal.os.FileErrors;
 import io.ukehi.internal.os.FileOwners;
 import io.ukehi.internal.shm.DriverDirectory;
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 
@@ -28,18 +32,31 @@ public final class NamedDirectory
     /**
      * Takes the directory for a new driver. A directory that is refused stays as it is.
      *
-     * @throws IOException that says why no driver may start there.
+     * @throws IOException          that says why no driver may start there.
+     * @throws UncheckedIOException if the directory cannot be created or emptied.
      */
     public static DriverDirectory take(final String name) throws IOException
     {
         FileOwners.refuseIfPlanted(Path.of(name));
+        // The commands "demo" and "chaos" give their members such names, and kill them.
+        final boolean isLocked = isAmongUkehisOwn(name);
+        if (isLocked)
+        {
+            DriverDirectory.removeDead(name);
+        }
         final String obstacle = obstacle(name, LockSupport::parkNanos);
         if (null != obstacle)
         {
             throw new IOException(obstacle);
         }
-        // The commands "demo" and "chaos" give their members such names, and may be killed.
-        return DriverDirectory.adopt(name, isAmongUkehisOwn(name));
+        try
+        {
+            return DriverDirectory.adopt(name, isLocked);
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(FileErrors.explain(ex), ex);
+        }
     }
 
     /**
@@ -70,8 +87,25 @@ public final class NamedDirectory
     public static boolean isPlanted(final String name)
     {
         final Path path = Path.of(name);
-        return (!isChosen(name) || isAmongUkehisOwn(name)) &&
-            Files.exists(path, NOFOLLOW_LINKS) && !FileOwners.isOwn(path);
+        return mustBeOwn(name) && Files.exists(path, NOFOLLOW_LINKS) && !FileOwners.isOwn(path);
+    }
+
+    private static boolean mustBeOwn(final String name)
+    {
+        return !isChosen(name) || isAmongUkehisOwn(name);
+    }
+
+    /**
+     * Throws unless a client may trust the driver to which it has just connected. While Aeron waited for a driver,
+     * another user may have started one, and may even have moved its directory away since.
+     */
+    public static void checkConnected(final Aeron aeron)
+    {
+        final String name = aeron.context().aeronDirectoryName();
+        if (mustBeOwn(name) && !FileOwners.isOwn(Path.of(name)))
+        {
+            throw new IllegalStateException(Objects.requireNonNullElse(absence(name), name + " was replaced"));
+        }
     }
 
     /** Whether the user has chosen a directory, and not just left Aeron's default. */

@@ -65,8 +65,9 @@ public final class ImportCommand extends ClusterCommand
             KvException ex)
         {
             final boolean isInDoubt = !unknown.isEmpty() || ex instanceof OutcomeUnknownException;
-            System.err.println("ukehi: " + ex.getMessage() + ". " + storedCount + " values are stored" +
-                (isInDoubt ? ", and perhaps some more" : "") + "; you may repeat the whole import");
+            System.err.println(EventLine.printable("ukehi: " + ex.getMessage()) + ". " + storedCount +
+                " values are stored" + (isInDoubt ? ", and perhaps some more" : "") +
+                "; you may repeat the whole import");
             return isInDoubt ? ClusterOptions.EXIT_UNKNOWN : 1;
         }
         output.print("stored " + storedCount + " values", "count", storedCount);

@@ -22,10 +22,10 @@ import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.internal.storage.Origin;
+import io.ukehi.internal.storage.ReadOnlyStorage;
 import io.ukehi.log.Durability;
 import io.ukehi.log.StorageException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
@@ -263,7 +263,7 @@ public final class QuorumRecovery
     static SnapshotStore snapshotsOf(final Path directory, final IdentityFile.Identity owner)
     {
         final Path path = directory.resolve(MemberDirectory.SNAPSHOT_DIRECTORY);
-        if (!Files.isDirectory(path))
+        if (!ReadOnlyStorage.isPresent(path))
         {
             return null;
         }

@@ -5,6 +5,7 @@ import io.ukehi.internal.archive.Recording;
 import io.ukehi.internal.archive.Timeline;
 import io.ukehi.internal.archive.Timelines;
 import io.ukehi.internal.cli.common.Output;
+import io.ukehi.internal.events.EventLine;
 import io.ukehi.internal.http.Json;
 import io.ukehi.internal.raft.DifferentStateException;
 import io.ukehi.replay.Replay;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.io.OutputStreamWriter;
 import java.io.PrintStream;
 import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -161,7 +163,10 @@ public final class ReplayCommand implements Callable<Integer>
             ex instanceof UnknownRulesException || ex instanceof UnknownEntryTypeException;
         if (isOfMachine && null != ex.getCause() && machine.isGiven())
         {
-            ex.getCause().printStackTrace();
+            // The state machine's message may quote a client's text.
+            final StringWriter trace = new StringWriter();
+            ex.getCause().printStackTrace(new PrintWriter(trace));
+            trace.toString().lines().map(EventLine::printable).forEach(System.err::println);
         }
 
         return !isOfMachine ? ex : new IllegalStateException(

@@ -22,7 +22,6 @@ import io.ukehi.log.CorruptionException;
 import io.ukehi.log.CorruptionPolicy;
 import io.ukehi.log.Durability;
 import io.ukehi.log.StorageException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -73,7 +72,7 @@ public final class StartRehearsal
     {
         final Path directory = source.resolve(MemberDirectory.SNAPSHOT_DIRECTORY);
         final IdentityFile.Identity owner = found.identity();
-        return null == owner || !Files.isDirectory(directory) ? null : SnapshotStore.newestIntact(
+        return null == owner || !ReadOnlyStorage.isPresent(directory) ? null : SnapshotStore.newestIntact(
             new ReadOnlyStorage(directory), new SnapshotConfig(owner.clusterId(), owner.groupId(),
             SnapshotConfig.CHUNK_LENGTH_DEFAULT, SnapshotConfig.RETENTION_DEFAULT), () -> false).orElse(null);
     }
