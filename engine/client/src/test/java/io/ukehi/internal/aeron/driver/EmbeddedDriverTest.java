@@ -18,6 +18,7 @@ import io.ukehi.internal.aeron.stream.ClientStreams;
 import io.ukehi.internal.aeron.stream.GroupStreams;
 import io.ukehi.internal.connection.TermLengths;
 import io.ukehi.internal.os.FreePorts;
+import io.ukehi.internal.shm.DriverDirectory;
 import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -42,8 +43,7 @@ class EmbeddedDriverTest
     private static final long STEP_NS = TimeUnit.MICROSECONDS.toNanos(100);
 
     private final MediaDriver.Context context = new MediaDriver.Context()
-        .aeronDirectoryName(CommonContext.generateRandomDirName()).publicationTermBufferLength(TERM_LENGTH)
-        .termBufferSparseFile(true);
+        .publicationTermBufferLength(TERM_LENGTH).termBufferSparseFile(true);
     private final DriverSockets sockets = new DriverSockets();
     private final int port = FreePorts.pick(1)[0];
     private final String channel = "aeron:udp?endpoint=127.0.0.1:" + port;
@@ -54,7 +54,8 @@ class EmbeddedDriverTest
     private void launch(final boolean isInvoked)
     {
         final DriverThreads threads = new DriverThreads(true);
-        driver = new EmbeddedDriver(context, null, null, isInvoked, sockets, threads);
+        final DriverDirectory directory = DriverDirectory.create(CommonContext.getAeronDirectoryName(), 0);
+        driver = new EmbeddedDriver(context, directory, false, null, isInvoked, sockets, threads);
         aeron = Aeron.connect(EmbeddedDriver.clientContext(driver.directoryName(), threads)
             .errorHandler(Throwable::printStackTrace).driverAgentInvoker(driver.invoker())
             .useConductorAgentInvoker(true));
