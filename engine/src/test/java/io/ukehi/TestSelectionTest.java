@@ -36,11 +36,21 @@ class TestSelectionTest
     }
 
     @Test
-    void shouldRunEachTestInOneOfTwoCommandsAsThePagesSay()
+    void shouldRunEachTestInOneOfTwoCommandsAsThePagesSay() throws IOException
     {
-        assertEquals(List.of(SHORT, LONG + " -Dukehi.sim.further.seed=\"$seed\""),
-            read(ROOT.resolve(".ci/run")).lines()
-            .filter(line -> line.startsWith("time ./mvnw")).map(line -> line.substring("time ".length())).toList());
+        final String script = read(ROOT.resolve(".ci/run"));
+        assertTrue(script.contains("\ntime " + SHORT + "\n"));
+        // The script divides the long tests between two lanes, and one of them has only the modules of the engine.
+        assertEquals(List.of("long & compute", "long & !compute"),
+            Pattern.compile("-Dgroups='(.*?)'").matcher(script).results().map(group -> group.group(1)).toList());
+        for (final String outside : List.of("benchmarks", "src"))
+        {
+            try (Stream<Path> files = Files.walk(ROOT.resolve(outside)))
+            {
+                assertEquals(List.of(), files.filter(file -> file.toString().endsWith("Test.java"))
+                    .filter(file -> read(file).contains("@Tag(\"compute\")")).toList());
+            }
+        }
         // The first leaves out what the second one chooses, and the second leaves out nothing.
         final String profiles = read(ROOT.resolve("pom.xml")).replaceAll("(?s).*<profiles>|<!--.*?-->|\\s", "");
         assertTrue(profiles.matches(

@@ -4,6 +4,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Wrong data directories and settings never make a cluster lose or mix acknowledged entries. */
+@Tag("compute")
 class MixUpsTest
 {
     private static final long BASE = Long.getLong("ukehi.sim.seed", 1);

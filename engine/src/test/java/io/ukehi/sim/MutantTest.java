@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
  * costs more than {@link #RARE_SEEDS} and {@link #MAX_SEEDS} together. A list of the rare faults would bound that
  * further, but each change of the simulator's random draws would outdate it, and CI would then fail by chance.
  */
+@Tag("compute")
 class MutantTest
 {
     private static final long BASE = Long.getLong("ukehi.sim.seed", 1);

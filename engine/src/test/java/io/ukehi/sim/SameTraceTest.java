@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * at least 21 on this machine. {@code ukehi.sim.seed} is the first seed, {@code ukehi.sim.jdk} the home of a JDK that
  * cannot be found by itself.
  */
+@Tag("compute")
 class SameTraceTest
 {
     private static final long BASE = Long.getLong("ukehi.sim.seed", 1);

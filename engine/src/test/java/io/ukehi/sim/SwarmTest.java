@@ -21,6 +21,7 @@ import org.junit.jupiter.api.TestMethodOrder;
  * branches that the first has missed. {@code ukehi.sim.events} sets the events of each seed.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("compute")
 class SwarmTest
 {
     private static final long BASE = Long.getLong("ukehi.sim.seed", 1);

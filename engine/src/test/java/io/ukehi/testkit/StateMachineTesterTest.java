@@ -23,6 +23,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("compute")
 class StateMachineTesterTest
 {
     private static final long HOUR_NS = Duration.ofHours(1).toNanos();

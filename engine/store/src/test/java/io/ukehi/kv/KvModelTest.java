@@ -19,6 +19,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Random commands against a {@link TreeMap}, seed by seed. A failure names its seed. */
+@Tag("compute")
 class KvModelTest
 {
     private static final byte[] EMPTY = new byte[0];

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A graph says for each ordered pair of nodes whether messages pass. A test applies it to a running cluster, or to one
  * that starts with it. Within a limited time a leader must then commit an entry, and it must stay the leader.
  */
+@Tag("compute")
 class ConnectivityTest
 {
     private static final long MS = 1_000_000;

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
  * A failure names its seed; {@code -Dukehi.raft.seed=N} runs that one alone, {@code -Dukehi.raft.seeds=N} so many.
  */
 @Tag("long")
+@Tag("compute")
 class RaftModelTest
 {
     private static final long MS = 1_000_000;

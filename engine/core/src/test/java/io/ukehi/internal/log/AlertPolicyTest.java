@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * the leader has sent what is missing before it.
  */
 @BothWriteModes
+@Tag("compute")
 class AlertPolicyTest
 {
     private static final String FIRST = SegmentFiles.fileName(0);

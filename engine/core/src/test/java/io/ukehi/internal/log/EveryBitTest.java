@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("long")
 @BothWriteModes
+@Tag("compute")
 class EveryBitTest
 {
     private static final int SEGMENT_LENGTH = 12 * 1024;

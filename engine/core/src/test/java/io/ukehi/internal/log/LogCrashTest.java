@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * reported durable must be there, none that was not appended, and no mix of entries from before and after a truncation.
  */
 @BothWriteModes
+@Tag("compute")
 class LogCrashTest
 {
     /** Of what was not fsynced: nothing, everything, and random ones. */

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * truncated into the middle of an older segment and at the beginning of one, and closed, with power going at every
  * single operation, and again at every operation of the recovery that follows.
  */
+@Tag("compute")
 class OlderCrashTest
 {
     private static final int SUBSETS = Integer.getInteger("ukehi.crash.subsets", 6);

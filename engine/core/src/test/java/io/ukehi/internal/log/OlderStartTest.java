@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A log that goes on where the earlier implementation left it: one log to its readers, the old files unchanged. */
+@Tag("compute")
 class OlderStartTest
 {
     private static final int ENTRIES = 60;
