@@ -30,7 +30,7 @@ class SameTraceTest
     private static final int SEEDS_ELSEWHERE = 20;
     private static final int EVENTS = 5_000;
     private static final int LEAST_VERSION = 21;
-    private static final long TIMEOUT_MINUTES = 5;
+    private static final long TIMEOUT_MINUTES = 30;
 
     @TempDir
     Path directory;

@@ -1,7 +1,9 @@
 package io.ukehi.node;
 
+import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.statemachine.CommandApplier;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
@@ -33,6 +35,13 @@ record CycleStack(List<StackTraceElement> frames)
     boolean isInCommand()
     {
         return frames.stream().skip(1).anyMatch(CommandApplier::isCommand);
+    }
+
+    /** Whether it applies entries, or does background work, which includes the start of a bridged service. */
+    boolean isAtState()
+    {
+        return frames.stream().anyMatch(frame -> Replica.class.getName().equals(frame.getClassName()) &&
+            Set.of("apply", "doBackgroundWork").contains(frame.getMethodName()));
     }
 
     /** Whether it takes or loads a snapshot. */

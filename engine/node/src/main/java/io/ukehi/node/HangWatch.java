@@ -95,8 +95,9 @@ final class HangWatch implements Agent
         }
         else if (stillNs >= LIMIT_NS && null == place)
         {
-            final CycleStack stack = index < startIndex || watched.isRecovering() ? null : stacks.get();
-            place = null == stack || stack.isInSnapshot() ? null : stack.place();
+            final CycleStack stack = watched.isRecovering() ? null : stacks.get();
+            final boolean isExcused = null == stack || stack.isInSnapshot() || index < startIndex && stack.isAtState();
+            place = isExcused ? null : stack.place();
             stillNs = 0;
         }
         return place;

@@ -1,5 +1,6 @@
 package io.ukehi.node;
 
+import io.ukehi.internal.replica.Replica;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -17,7 +18,7 @@ class HangWatchTest implements CommandWatch.Watched
     private static final List<StackTraceElement> BLOCKED = List.of(
         frame("java.util.concurrent.locks.ReentrantLock.lock"), frame("com.zaxxer.Pool.borrow"),
         frame("shop.Orders.writeAudit"), frame("shop.Orders.apply"), frame("io.ukehi.typed.TypedMachine.onCommand"),
-        frame(NodeAgent.class.getName() + ".doWork"));
+        frame(Replica.class.getName() + ".apply"), frame(NodeAgent.class.getName() + ".doWork"));
 
     private final List<Throwable> errors = new ArrayList<>();
     private List<StackTraceElement> frames = BLOCKED;
@@ -104,9 +105,10 @@ class HangWatchTest implements CommandWatch.Watched
     }
 
     @Test
-    void shouldNoticeAHangWhenOnlyProbesLookAndWhenTheThreadHasDied()
+    void shouldNoticeAHangWhenOnlyProbesLookAndWhenTheThreadHasDiedBeforeAnyEntry()
     {
         frames = List.of();
+        index = 0;
         for (int i = 0; i < 6; i++)
         {
             assertNull(watch.problem());

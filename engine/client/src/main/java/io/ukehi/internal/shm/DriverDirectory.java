@@ -243,7 +243,8 @@ public final class DriverDirectory implements AutoCloseable
         }
     }
 
-    private static void removeIfDead(final String name)
+    /** As {@link #removeDead}, for only this directory. */
+    public static void removeIfDead(final String name)
     {
         try
         {

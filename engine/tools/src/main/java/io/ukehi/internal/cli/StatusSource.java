@@ -10,6 +10,7 @@ import io.ukehi.client.UkehiClient;
 import io.ukehi.client.UkehiClientException;
 import io.ukehi.internal.cli.common.ClusterOptions;
 import io.ukehi.internal.client.ClusterIdentities;
+import io.ukehi.raft.MemberState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -178,8 +179,12 @@ final class StatusSource implements AutoCloseable
         }
         catch (final UkehiClientException ignore)
         {
-            // Without a certificate only HTTP answers. That still shows a node which has never had a cluster.
-            return unled.stream().filter(member -> 0 == member.identity()).map(MemberStatus::nodeId).toList();
+            // Without a certificate only HTTP answers. If all voters are up to date, a node without a cluster is none.
+            final boolean isWhole = status.members().stream().map(MemberStatus::quorum)
+                .anyMatch(quorum -> quorum.voters() > 0 && quorum.upToDate() == quorum.voters());
+            return unled.stream()
+                .filter(member -> isWhole && 0 == member.identity() && MemberState.RECOVERING != member.state())
+                .map(MemberStatus::nodeId).toList();
         }
     }
 

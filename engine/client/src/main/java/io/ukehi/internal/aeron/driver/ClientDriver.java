@@ -10,6 +10,7 @@ import io.ukehi.internal.os.FileErrors;
 import io.ukehi.internal.shm.DriverDirectory;
 import io.ukehi.internal.thread.Sleeper;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.IdleStrategy;
@@ -26,6 +27,9 @@ public final class ClientDriver implements AutoCloseable
 {
     /** Shared memory that the driver needs, with a long command in flight and its reply. */
     private static final long NEEDED_LENGTH = 32 * 1024 * 1024;
+
+    private static final String ADVICE =
+        ". This client starts its own driver: remove ukehi.client.aeron.dir, or name another directory";
 
     /** Longest sleeps, in milliseconds. A waiting call has deadlines, and so has Aeron. */
     private static final long CLIENT_SLEEP = 5;
@@ -103,8 +107,11 @@ public final class ClientDriver implements AutoCloseable
         }
         catch (final IOException ex)
         {
-            throw new IllegalStateException(FileErrors.explain(ex) + ". This client starts its own driver: remove " +
-                "ukehi.client.aeron.dir, or name another directory");
+            throw new IllegalStateException(FileErrors.explain(ex) + ADVICE);
+        }
+        catch (final UncheckedIOException ex)
+        {
+            throw null == directoryName ? ex : new IllegalStateException(ex.getMessage() + ADVICE, ex);
         }
     }
 

@@ -42,7 +42,7 @@ public final class NamedDirectory
         final boolean isLocked = isAmongUkehisOwn(name);
         if (isLocked)
         {
-            DriverDirectory.removeDead(name);
+            DriverDirectory.removeIfDead(name);
         }
         final String obstacle = obstacle(name, LockSupport::parkNanos);
         if (null != obstacle)
