@@ -1,7 +1,6 @@
 package io.ukehi.benchmarks;
 
 import io.ukehi.internal.replica.Replica;
-import io.ukehi.internal.replica.SnapshotPolicy;
 import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.kv.KvCodec;
@@ -79,7 +78,7 @@ public class KvSnapshotBenchmark
 
     private void start()
     {
-        sole.newReplica(new KvStateMachine()).snapshots(store, SnapshotPolicy.BY_HAND).start();
+        sole.newReplica(new KvStateMachine(), store).start();
     }
 
     private void put()

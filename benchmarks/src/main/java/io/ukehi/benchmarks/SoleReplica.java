@@ -13,6 +13,8 @@ import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.replica.ReplicaLimits;
 import io.ukehi.internal.replica.ReplicaListener;
 import io.ukehi.internal.replica.SessionLimits;
+import io.ukehi.internal.replica.SnapshotPolicy;
+import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.internal.statemachine.EntryHeader;
 import io.ukehi.internal.statemachine.SessionState;
 import io.ukehi.log.Durability;
@@ -59,9 +61,16 @@ final class SoleReplica implements ReplicaListener
     /** Creates a replica with an empty state over the present log, and does not start it. */
     Replica newReplica(final StateMachine stateMachine)
     {
+        return newReplica(stateMachine, SnapshotStore.inMemory());
+    }
+
+    Replica newReplica(final StateMachine stateMachine, final SnapshotStore store)
+    {
         replica = new Replica(
             new RaftConfig(ID, ID).committedTo(log.lastIndex()),
-            log, vote, DoubtStore.NONE, noPeers(), stateMachine,
+            log, vote, DoubtStore.NONE,
+            store, SnapshotPolicy.BY_HAND,
+            noPeers(), stateMachine,
             new ReplicaLimits(
                 ReplicaLimits.APPLY_LIMIT_DEFAULT, ReplicaLimits.PENDING_LIMIT_DEFAULT, MAX_REPLY_LENGTH,
                 FencingToken.MAX_PART, sessionLimits),

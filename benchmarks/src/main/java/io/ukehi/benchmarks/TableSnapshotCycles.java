@@ -1,7 +1,6 @@
 package io.ukehi.benchmarks;
 
 import io.ukehi.internal.replica.Replica;
-import io.ukehi.internal.replica.SnapshotPolicy;
 import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.statemachine.SnapshotTask;
@@ -96,7 +95,7 @@ final class TableSnapshotCycles
     private void start()
     {
         machine = new Transfers();
-        sole.newReplica(machine).snapshots(store, SnapshotPolicy.BY_HAND).start();
+        sole.newReplica(machine, store).start();
     }
 
     private void fill()

@@ -42,7 +42,6 @@ final class ArchiveRules implements SimArchive.Witness
     private Map<String, byte[]> earlierFiles;
     private boolean hasHadAbsentMember;
     private long reachedIndex;
-    private Violation violation;
 
     ArchiveRules(final Archives world)
     {
@@ -100,20 +99,12 @@ final class ArchiveRules implements SimArchive.Witness
             "an archiver has no bug: " + cause, member.id);
     }
 
-    /** The archiver catches what its directory throws. */
+    /** The archiver may catch what its directory throws, so the world keeps the violation. */
     private void check(final boolean holds, final String rule, final long detail)
     {
-        if (!holds && null == violation)
+        if (!holds)
         {
-            violation = new Violation(rule + ": " + detail);
-        }
-    }
-
-    void rethrow()
-    {
-        if (null != violation)
-        {
-            throw violation;
+            throw world.fail(new Violation(rule + ": " + detail));
         }
     }
 
@@ -132,7 +123,7 @@ final class ArchiveRules implements SimArchive.Witness
 
         check(bytes.length > SegmentHeader.LENGTH && null == SegmentHeader.fault(new Crc32c(), file),
             "a file is complete when it gets its name", bytes.length);
-        for (int at = SegmentHeader.LENGTH; null == violation && at < bytes.length;
+        for (int at = SegmentHeader.LENGTH; at < bytes.length;
             at += EntryFrame.alignedLength(file, at))
         {
             checkCommitted(EntryFrame.index(file, at), EntryFrame.crc(file, at));

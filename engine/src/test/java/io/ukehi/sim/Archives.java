@@ -4,8 +4,6 @@ import io.ukehi.internal.archive.ArchivePolicy;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.replica.SnapshotPolicy;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -16,7 +14,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Members lose power or their network meanwhile. Then a second cluster uses the same archive. {@link ArchiveRules}
  * judges each step.
  */
-final class Archives
+final class Archives extends SteppedCluster<ArchiveMember>
 {
     static final long STEP_NS = 50 * SimSettings.MS;
     static final int SECOND_STEPS = 20;
@@ -36,25 +34,19 @@ final class Archives
         ABSENT, FULL, FAILING, HANGING, ONE_HANGING, POWER_CUT, LEADER_CUT_OFF
     }
 
-    final List<ArchiveMember> members = new ArrayList<>();
     final ArchiveRules rules = new ArchiveRules(this);
     final ArchivePolicy policy;
     final SimArchive archive;
     /** Of each member's disk. */
     final long capacity;
-    long identity;
 
-    private final long seed;
-    private final SimRandom random;
     private final UnsafeBuffer command = new UnsafeBuffer(new byte[RebootSettings.MAX_PAYLOAD_LENGTH]);
-    private final StringBuilder story = new StringBuilder();
-    private int steps;
     private boolean isLoaded = true;
 
     Archives(final long seed)
     {
-        this.seed = seed;
-        random = new SimRandom(seed).split(13);
+        super(seed, 13, STEP_NS);
+        startNs = START_NS;
         policy = new ArchivePolicy(
             random.nextBoolean() ? 0 : TimeUnit.SECONDS.toNanos(random.between(10, 60)),
             random.nextBoolean() ? 0 : random.between(8, 64) * SEGMENT,
@@ -70,61 +62,56 @@ final class Archives
         new Archives(seed).run();
     }
 
-    /** @throws Violation if a rule is broken. */
-    void run()
+    @Override
+    void play() throws IOException
     {
-        if (SEEDS_PER_RUN / 2 != seed % SEEDS_PER_RUN)
-        {
-            return;
-        }
-        try
+        if (SEEDS_PER_RUN / 2 == seed % SEEDS_PER_RUN)
         {
             live(random.between(2, 4));
             live(0);
-        }
-        catch (final IOException | RuntimeException | AssertionError thrown)
-        {
-            members.forEach(member -> say(member.toString()));
-            throw thrown instanceof Violation violation ? violation : new Violation(thrown.toString(), thrown);
         }
     }
 
     /** The life of one cluster. */
     private void live(final int faultCount) throws IOException
     {
-        say("cluster " + ++identity + " begins");
+        beginCluster(identity + 1);
+        say("cluster " + identity + " begins");
         rules.onNewCluster();
-        members.clear();
         IntStream.rangeClosed(1, SIZE).forEach(id -> members.add(new ArchiveMember(this, id, random.split(id))));
         members.forEach(ArchiveMember::start);
         isLoaded = true;
-        pass(10);
+        passSeconds(10);
         if (faultCount > 0 && random.nextBoolean())
         {
             // This is longer than a small backlog or a small disk can bridge.
             say("the archive is absent for long");
             archive.isAbsent = true;
-            pass(80);
+            passSeconds(80);
             heal();
-            pass(20);
+            passSeconds(20);
         }
         for (int i = 0; i < faultCount; i++)
         {
             final Fault first = begin();
-            pass(random.between(1, 20));
+            passSeconds(random.between(1, 20));
             say(random.nextBoolean() ? begin() + " joins " + first : first + " goes on");
-            pass(random.between(1, 20));
+            passSeconds(random.between(1, 20));
             heal();
-            pass(random.between(0, 15));
+            passSeconds(random.between(0, 15));
         }
         if (faultCount > 0)
         {
-            pass(30);
+            passSeconds(30);
             checkTakeOver();
         }
         isLoaded = false;
-        pass(11);
+        passSeconds(11);
         rules.checkEnd();
+        if (faultCount > 0)
+        {
+            FinalCheck.after(this, Ballast.program(MACHINE), archive, leader().machine.position);
+        }
     }
 
     /** The archive stays within ten seconds even if the member that writes it is lost. */
@@ -132,10 +119,10 @@ final class Archives
     {
         final ArchiveMember lost = members.get(random.nextInt(SIZE));
         say(lost + " is lost");
-        lost.losePower();
+        lost.end(true, SteppedMember.NEVER);
         for (int second = 0; second < 15; second++)
         {
-            pass(1);
+            passSeconds(1);
             rules.checkLag();
         }
     }
@@ -152,8 +139,9 @@ final class Archives
             case FAILING -> archive.failureRate = 0.05;
             case HANGING -> members.forEach(each -> each.isHanging = true);
             case ONE_HANGING -> member.isHanging = true;
-            case POWER_CUT -> Stream.of(member).filter(up -> null != up.replica).forEach(ArchiveMember::losePower);
-            case LEADER_CUT_OFF -> members.forEach(each -> each.isCutOff = each.isLeader());
+            case POWER_CUT -> Stream.of(member).filter(up -> null != up.replica)
+                .forEach(up -> up.end(true, SteppedMember.NEVER));
+            case LEADER_CUT_OFF -> side = null == leader() ? 0 : 1L << leader().id;
         }
         rules.onFault(Fault.POWER_CUT == fault || Fault.LEADER_CUT_OFF == fault);
 
@@ -166,10 +154,10 @@ final class Archives
         archive.isAbsent = false;
         archive.isFull = false;
         archive.failureRate = 0;
+        side = 0;
         for (final ArchiveMember member : members)
         {
             member.isHanging = false;
-            member.isCutOff = false;
             if (null == member.replica)
             {
                 member.start();
@@ -177,13 +165,9 @@ final class Archives
         }
     }
 
-    private void pass(final int seconds)
+    private void passSeconds(final int seconds)
     {
-        for (int i = 0; i < seconds * SECOND_STEPS; i++)
-        {
-            steps++;
-            members.forEach(member -> member.step(steps));
-        }
+        pass((long)seconds * SECOND_STEPS);
     }
 
     void offerLoad(final Replica leader)
@@ -194,19 +178,9 @@ final class Archives
         }
     }
 
-    long timeNs()
+    @Override
+    String settings()
     {
-        return START_NS + steps * STEP_NS;
-    }
-
-    void say(final String text)
-    {
-        story.append("\n  ").append(steps * STEP_NS / SimSettings.MS).append(" ms: ").append(text);
-    }
-
-    /** What has happened, for a failure. */
-    String describe()
-    {
-        return "seed " + seed + ", " + policy + ", disks of " + capacity + story;
+        return policy + ", disks of " + capacity;
     }
 }

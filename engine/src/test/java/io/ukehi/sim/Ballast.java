@@ -32,6 +32,25 @@ final class Ballast implements StateMachine
         this.beforeFreezing = beforeFreezing;
     }
 
+    /** For the final check. */
+    static FinalCheck.Program<Ballast> program(final RebootSettings settings)
+    {
+        return new FinalCheck.Program<>()
+        {
+            @Override
+            public Ballast newMachine()
+            {
+                return new Ballast(settings, () -> {});
+            }
+
+            @Override
+            public long stateOf(final Ballast machine)
+            {
+                return machine.position;
+            }
+        };
+    }
+
     static int frameLength(final int payloadLength)
     {
         return FRAME_HEADER_LENGTH + payloadLength + Long.BYTES - 1 & -Long.BYTES;

@@ -36,7 +36,7 @@ final class CheckMutants
             new Mutant("a member answers before it has passed its results", 93, "internal/checks/Checks",
                 " && !isVerifying();", ";"),
             new Mutant("a snapshot waits for no check", 94, "internal/replica/ReplicaSnapshots",
-                "checkIndex = checks.verify();", "checkIndex = 0;"),
+                "checkIndex = checks.verifyForSnapshot();", "checkIndex = 0;"),
             new Mutant("a snapshot trusts a result that is not committed", 94, "internal/replica/ReplicaSnapshots",
                 "checks.settledIndex()", "checks.verifiedIndex()"),
             new Mutant("kept replies count as state", 95, "internal/raft/Digests",

@@ -2,6 +2,8 @@ package io.ukehi.sim;
 
 import io.ukehi.check.LinearizabilityChecker;
 import io.ukehi.internal.checks.Checks;
+import io.ukehi.internal.raft.Configuration;
+import io.ukehi.statemachine.StateMachine;
 import java.util.function.BooleanSupplier;
 
 /** What has to be so at the end, when all faults are over. */
@@ -52,12 +54,7 @@ final class LastChecks
      */
     void checkLiveness()
     {
-        // A node may have to apply all of its log once more, an entry in each of its cycles.
-        final long entryNs =
-            10 * SimSettings.MS + 4 * settings.cycleDelayNs + settings.idleNs / 4 + 2 * settings.farNs;
-        final int elections = settings.isChanging ? 120 : 60;
-        final long timeoutNs = elections * (settings.electionMaxNs + 4 * settings.farNs) +
-            4 * settings.requestTimeoutNs + (1 + world.invariants().committedIndex()) * entryNs + USERS_TIMEOUT_NS;
+        final long timeoutNs = timeoutNs();
         await(() -> world.workload().isQuiet() && world.readers().isQuiet() && isConverged(),
             world.timeNs() + timeoutNs, "the cluster comes to rest");
         world.users().onRest();
@@ -85,6 +82,16 @@ final class LastChecks
         }
         await(() -> isTicking() || hasAppliedAll(), world.timeNs() + timeoutNs, "all members apply what is committed");
         await(this::isVerified, world.timeNs() + timeoutNs, "all members verify the last command");
+    }
+
+    private long timeoutNs()
+    {
+        // A node may have to apply all of its log once more, an entry in each of its cycles.
+        final long entryNs =
+            10 * SimSettings.MS + 4 * settings.cycleDelayNs + settings.idleNs / 4 + 2 * settings.farNs;
+        final int elections = settings.isChanging ? 120 : 60;
+        return elections * (settings.electionMaxNs + 4 * settings.farNs) +
+            4 * settings.requestTimeoutNs + (1 + world.invariants().committedIndex()) * entryNs + USERS_TIMEOUT_NS;
     }
 
     /** Whether all members have passed a check after the last command, as far as their settings allow one. */
@@ -201,6 +208,52 @@ final class LastChecks
     private static boolean isVoter(final SimNode node)
     {
         return node.raft().configuration().isVoter(node.id());
+    }
+
+    /** Ends all nodes, and passes the members' disks to the {@link FinalCheck}. */
+    void checkFinally()
+    {
+        await(() -> isConverged() && hasAppliedAll() && world.leader().log().lastIndex() > 0,
+            world.timeNs() + timeoutNs(), "the cluster is at rest at the end");
+        final SimNode leader = world.leader();
+        final Configuration members = leader.raft().configuration();
+        final long index = leader.replica().appliedIndex();
+        final long state = leader.replica().stateDigest() - leader.replica().engineDigest();
+        final FinalCheck check = new FinalCheck(world.seed(), new Program(),
+            () -> settings.logConfig(world.dialect().maxCommandLength(), 0), settings.snapshotConfig(),
+            SimDisk.UNBOUNDED);
+        for (final SimNode node : world.nodes())
+        {
+            if (members.isMember(node.id()))
+            {
+                node.end(false);
+                check.takeOver(node.id(), node.disk().storage(), node.bootId());
+            }
+        }
+        check.run(index, state);
+    }
+
+    /** The state machine of the nodes, whose observers go on checking. */
+    private final class Program implements FinalCheck.Program<StateMachine>
+    {
+        @Override
+        public StateMachine newMachine()
+        {
+            final StateMachine machine = world.programs().startCurrent();
+            return world.hasLongReplies() ? new LongReplies(machine, world) : machine;
+        }
+
+        @Override
+        public long stateOf(final StateMachine machine)
+        {
+            return machine.stateDigest();
+        }
+
+        @Override
+        public void onTurn(final RunningMember member)
+        {
+            world.nodeEvents().acting(member);
+        }
     }
 
     /** Returns whether the history was too tangled to be judged. */

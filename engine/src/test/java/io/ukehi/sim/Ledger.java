@@ -32,6 +32,38 @@ final class Ledger extends TableMachine
     private static final long SLOW_NS = 150_000;
     private static final long CAPACITY = 64 * 1024;
 
+    /** Learns what the engine makes the ledger do. */
+    interface Observer
+    {
+        default void check(final boolean isSo, final String rule, final long index)
+        {
+            Violation.check(isSo, rule, 0, index);
+        }
+
+        default void onCall(final long index, final int call)
+        {
+        }
+
+        default void onSkipped(final long index, final int call)
+        {
+        }
+
+        default void onShown(final String how)
+        {
+        }
+
+        default void onDigest(final long digest)
+        {
+        }
+
+        default void onFrozen()
+        {
+        }
+
+        /** Returns the state that has a digest. */
+        Lineage onLoaded(long digest);
+    }
+
     final Release release;
     /** The calls that have thrown or were skipped, by their entries. */
     final TreeMap<Long, BitSet> failed = new TreeMap<>();
@@ -47,15 +79,34 @@ final class Ledger extends TableMachine
     private final BufferTable fees = table(FEES_TABLE);
     private final UnsafeBuffer row = new UnsafeBuffer(new byte[Long.BYTES]);
     private final UnsafeBuffer key = new UnsafeBuffer(new byte[1]);
-    private final UpgradeRules rules;
+    private final Observer rules;
     private long index;
     private int call;
 
-    Ledger(final Release release, final UpgradeRules rules)
+    Ledger(final Release release, final Observer rules)
     {
         super(CAPACITY);
         this.release = release;
         this.rules = rules;
+    }
+
+    /** For the final check. */
+    static FinalCheck.Program<Program> program(final Release release, final Chronicle chronicle)
+    {
+        return new FinalCheck.Program<>()
+        {
+            @Override
+            public Program newMachine()
+            {
+                return new Ledger(release, chronicle.statesByDigest::get).new Program();
+            }
+
+            @Override
+            public long stateOf(final Program machine)
+            {
+                return machine.digestOfTables();
+            }
+        };
     }
 
     @Override
@@ -156,6 +207,11 @@ final class Ledger extends TableMachine
             super(Ledger.this);
         }
 
+        long digestOfTables()
+        {
+            return Ledger.this.stateDigest();
+        }
+
         @Override
         public void onSkipped(final CommandHeader header, final Callback callback, final long id)
         {
@@ -205,7 +261,7 @@ final class Ledger extends TableMachine
                 public void onEnd()
                 {
                     loader.onEnd();
-                    rules.onLoaded(Ledger.this.stateDigest());
+                    state = rules.onLoaded(Ledger.this.stateDigest());
                 }
             };
         }

@@ -3,12 +3,12 @@ package io.ukehi.sim;
 import java.util.BitSet;
 
 /**
- * A state of the {@link Ledger}, as the list of all calls that have changed it. Two states are equal if their hashes
- * are, and states that have parted never meet again.
+ * A state of the {@link Ledger} or the {@link Accounts}, as the list of all calls that have changed it. Two states are
+ * equal if their hashes are, and states that have parted never meet again.
  *
  * @param before null for the empty state.
  * @param index  of the entry of the last call.
- * @param call   its number within that entry.
+ * @param call   its number within that entry, or the number of its command.
  * @param fee    that it has charged, or 0.
  * @param calls  hash of all calls, which the ledger keeps in a table.
  * @param fees   hash of all fees, which it keeps in another one.

@@ -19,12 +19,12 @@ final class LongReplies extends WrappedMachine
     private static final long MARK = -2;
     private static final int REQUEST_LENGTH = 2 * Long.BYTES;
 
-    private final SimNode node;
+    private final World world;
 
-    LongReplies(final StateMachine machine, final SimNode node)
+    LongReplies(final StateMachine machine, final World world)
     {
         super(machine);
-        this.node = node;
+        this.world = world;
     }
 
     /** A command or query of a length, but no shorter than it must be. */
@@ -70,8 +70,9 @@ final class LongReplies extends WrappedMachine
 
     private void checkKeptReplies(final long index)
     {
+        final RunningMember node = world.nodeEvents().acting();
         final long keptBytes = SenderNames.keptBytes(node.replica().sessions());
-        Violation.check(keptBytes < node.world().members().agreedAt(index).replyLimit(),
+        Violation.check(keptBytes < world.members().agreedAt(index).replyLimit(),
             "no command is applied beyond the agreed limit of kept replies", node.id(), keptBytes);
     }
 

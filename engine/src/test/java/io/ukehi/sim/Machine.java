@@ -11,9 +11,12 @@ import io.ukehi.internal.log.SegmentedLog;
 import io.ukehi.internal.raft.ClusterListener;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.replica.MemberDirectory;
+import io.ukehi.internal.replica.MemberStart;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.replica.ReplicaLimits;
 import io.ukehi.internal.replica.ReplicaListener;
+import io.ukehi.internal.replica.SnapshotPolicy;
+import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.internal.statemachine.EntryHeader;
 import io.ukehi.internal.transport.DropCounters;
 import io.ukehi.internal.transport.PeerAdapter;
@@ -115,11 +118,12 @@ final class Machine
     void start()
     {
         final int[] members = members();
-        directory = MemberDirectory.open(disk, CLUSTER_ID, 0, memberId, random.nextLong() | 1, new LogConfig()
+        final MemberStart start = new MemberStart(disk, disk, memberId, new LogConfig()
             .segmentLength(8192).maxPayloadLength(1024).allocationSliceLength(8192).durability(Durability.EVERY)
-            .hasPeers(members.length > 1).bootId(1), world::timeNs);
+            .hasPeers(members.length > 1).bootId(1), new SnapshotConfig(CLUSTER_ID, 0, 512, 1))
+            .origin(origin).open(random.nextLong() | 1, world::timeNs);
+        directory = start.directory();
         wal = directory.log();
-        directory.cluster().onOrigin(origin);
         final RaftConfig config = new RaftConfig(memberId);
         config.configuration = Configuration.ofVoters(members);
         config.electionTimeoutMinNs = ELECTION_MIN_NS;
@@ -128,7 +132,6 @@ final class Machine
         config.randomSeed = random.nextLong();
         runId = random.nextLong() | 1;
         config.runId = runId;
-        config.logId = directory.logId();
         config.newIdentity = random.nextLong() | 1;
         config.bootstrapTimeoutNs = BOOTSTRAP_NS;
         config.witnessTimeoutNs = WITNESS_NS;
@@ -137,11 +140,10 @@ final class Machine
         config.introductionIntervalNs = INTRODUCTION_NS;
         config.address = "machine:" + address;
         config.clientPort = 1;
-        config.initialCommitIndex = wal.recovery().commitIndex();
         final PeerPublisher publisher = new PeerPublisher(CLUSTER_ID, 0, memberId, new Link());
         replica = new Replica(
-            config, wal, directory.hardState(), directory.doubt(), publisher,
-            new Nothing(), new ReplicaLimits(64), new Listener());
+            start.recover(config), wal, directory.hardState(), directory.doubt(), start.snapshots(),
+            SnapshotPolicy.BY_HAND, publisher, new Nothing(), new ReplicaLimits(64), new Listener());
         replica.cluster(directory.cluster(), ClusterListener.NOBODY);
         final int[] all = new int[MixUps.MAX_MEMBERS];
         Arrays.setAll(all, i -> i + 1);

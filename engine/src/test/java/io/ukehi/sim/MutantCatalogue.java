@@ -45,6 +45,7 @@ final class MutantCatalogue
         MUTANTS.addAll(CheckMutants.all());
         MUTANTS.addAll(RebootMutants.all());
         MUTANTS.addAll(ArchiveMutants.all());
+        MUTANTS.addAll(ProcedureMutants.all());
     }
 
     private MutantCatalogue()

@@ -1,12 +1,11 @@
 package io.ukehi.sim;
 
-import com.sun.management.OperatingSystemMXBean;
 import java.lang.invoke.MethodHandleProxies;
 import java.lang.invoke.MethodHandles;
-import java.lang.management.ManagementFactory;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.util.Arrays;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -26,12 +25,7 @@ final class MutantHunt
     {
         boolean isFound()
         {
-            return isFoundWithin(Long.MAX_VALUE);
-        }
-
-        boolean isFoundWithin(final long most)
-        {
-            return Arrays.stream(seeds).allMatch(needed -> needed > 0 && needed <= most);
+            return Arrays.stream(seeds).allMatch(needed -> needed > 0);
         }
 
         /** A row of a table: rule, its number, seeds needed (median and most), and the violation. */
@@ -59,8 +53,6 @@ final class MutantHunt
      * machine needs about 30 minutes of it for 2,000 seeds.
      */
     private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(40);
-    private static final OperatingSystemMXBean PROCESS =
-        (OperatingSystemMXBean)ManagementFactory.getOperatingSystemMXBean();
 
     private MutantHunt()
     {
@@ -72,14 +64,17 @@ final class MutantHunt
         return LongStream.range(0, count).map(i -> first + i * STRIDE).toArray();
     }
 
-    static Result hunt(final Mutant mutant, final long[] bases, final long seeds, final long events) throws Exception
+    /** @throws CancellationException if the time is up. */
+    static Result hunt(
+        final Mutant mutant, final long[] bases, final long seeds, final long events, final SearchTime time)
+        throws Exception
     {
         final Class<?> swarmClass = new MutantLoader(mutant).loadClass(Swarm.class.getName());
         final long[] needed = new long[bases.length];
         String violation = null;
         for (int i = 0; i < bases.length; i++)
         {
-            final Object swarm = hunt(swarmClass, mutant, bases[i], seeds, events);
+            final Object swarm = hunt(swarmClass, mutant, bases[i], seeds, events, time);
             final String found = (String)swarmClass.getMethod("violation").invoke(swarm);
             needed[i] = null == found ? 0 : (long)swarmClass.getMethod("seedsNeeded").invoke(swarm);
             violation = null == found ? violation : found;
@@ -88,8 +83,8 @@ final class MutantHunt
     }
 
     private static Object hunt(
-        final Class<?> swarmClass, final Mutant mutant, final long base, final long seeds, final long events)
-        throws Exception
+        final Class<?> swarmClass, final Mutant mutant, final long base, final long seeds, final long events,
+        final SearchTime time) throws Exception
     {
         final Constructor<?> constructor = swarmClass.getConstructor(long.class, long.class, long.class);
         final Object swarm = constructor.newInstance(base, seeds, events);
@@ -107,8 +102,8 @@ final class MutantHunt
         final Thread hunter = new Thread(hunt, "hunter");
         hunter.setDaemon(true);
         hunter.start();
-        final long endNs = PROCESS.getProcessCpuTime() + TIMEOUT_NS;
-        while (PROCESS.getProcessCpuTime() < endNs)
+        final long endNs = time.usedNs() + TIMEOUT_NS;
+        while (time.usedNs() < endNs)
         {
             try
             {
@@ -117,7 +112,11 @@ final class MutantHunt
             }
             catch (final TimeoutException goesOn)
             {
-                // Looks at the time that was used.
+                if (time.isUp())
+                {
+                    hunter.interrupt();
+                    throw new CancellationException("the hunt for " + mutant.rule() + " has used up its time");
+                }
             }
         }
         throw new TimeoutException("the hunt for \"" + mutant.rule() + "\" from seed " + base + " does not end");
@@ -140,7 +139,7 @@ final class MutantHunt
             {
                 final Result result = hunt(
                     mutant, bases(Long.parseLong(args[0]), Integer.parseInt(args[1])), Long.parseLong(args[2]),
-                    Long.parseLong(args[3]));
+                    Long.parseLong(args[3]), new SearchTime());
                 System.out.println(result);
                 hunted++;
                 found += result.isFound() ? 1 : 0;

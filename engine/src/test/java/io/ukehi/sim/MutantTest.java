@@ -3,6 +3,7 @@ package io.ukehi.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.ukehi.Repository;
 import io.ukehi.internal.settings.SettingList;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CancellationException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -22,9 +24,8 @@ import org.junit.jupiter.api.Test;
  * of a rule's name those that have it, and {@code #12} those of a row. {@code -Dukehi.sim.bases=5} hunts from so many
  * first seeds. The test prints a table: rule, row of {@code rules.md}, seeds needed (median and most), and violation.
  * <p>
- * Faults that are chosen at random must not make CI slow. So the run ends after a fault that was rare, and no hash
- * costs more than {@link #RARE_SEEDS} and {@link #MAX_SEEDS} together. A list of the rare faults would bound that
- * further, but each change of the simulator's random draws would outdate it, and CI would then fail by chance.
+ * CI gives both hunts one {@link SearchTime}. A list of the rare faults would do that job too, but each change of the
+ * simulator's random draws would outdate it, and CI would then fail by chance.
  */
 @Tag("compute")
 class MutantTest
@@ -33,7 +34,6 @@ class MutantTest
     private static final String WHICH = System.getProperty("ukehi.sim.mutants", "2");
     private static final int BASES = Integer.getInteger("ukehi.sim.bases", 1);
     private static final long MAX_SEEDS = 2_000;
-    private static final long RARE_SEEDS = 100;
     private static final long EVENTS = 20_000;
 
     @Tag("long")
@@ -41,8 +41,7 @@ class MutantTest
     void shouldNoticeARuleThatIsBroken() throws Exception
     {
         final List<Mutant> mutants = new ArrayList<>(MutantCatalogue.all());
-        final boolean isRandom = WHICH.matches("\\d+");
-        if (isRandom)
+        if (WHICH.matches("\\d+"))
         {
             Collections.shuffle(mutants, new Random(Long.getLong(SettingList.FURTHER_SEED_PROP_NAME, BASE)));
             mutants.subList(Integer.parseInt(WHICH), mutants.size()).clear();
@@ -54,18 +53,23 @@ class MutantTest
         assertFalse(mutants.isEmpty(), "no rule is called " + WHICH);
         System.out.println("ukehi.sim.seed=" + BASE + ", " + mutants.size() + " mutants");
         final List<Mutant> unnoticed = new ArrayList<>();
-        for (final Mutant mutant : mutants)
+        final SearchTime time = new SearchTime();
+        try
         {
-            final MutantHunt.Result result = MutantHunt.hunt(mutant, MutantHunt.bases(BASE, BASES), MAX_SEEDS, EVENTS);
-            System.out.println(result);
-            if (!result.isFound())
+            for (final Mutant mutant : mutants)
             {
-                unnoticed.add(mutant);
+                final MutantHunt.Result result =
+                    MutantHunt.hunt(mutant, MutantHunt.bases(BASE, BASES), MAX_SEEDS, EVENTS, time);
+                System.out.println(result);
+                if (!result.isFound())
+                {
+                    unnoticed.add(mutant);
+                }
             }
-            if (isRandom && !result.isFoundWithin(RARE_SEEDS))
-            {
-                break;
-            }
+        }
+        catch (final CancellationException cutOff)
+        {
+            assumeFalse(unnoticed.isEmpty(), cutOff.getMessage() + "; .ci/release faults has no limit");
         }
         assertEquals(List.of(), unnoticed);
     }

@@ -11,7 +11,7 @@ final class NodeEvents
     private final SimRandom random;
     /** Messages that were sent before this place in the order of events never arrive. */
     private long lostBefore;
-    private SimNode acting;
+    private RunningMember acting;
 
     NodeEvents(final World world, final SimRandom random)
     {
@@ -82,9 +82,14 @@ final class NodeEvents
     }
 
     /** The node whose event is being handled. */
-    SimNode acting()
+    RunningMember acting()
     {
         return acting;
+    }
+
+    void acting(final RunningMember member)
+    {
+        acting = member;
     }
 
     /** All messages that are in flight are lost. */

@@ -47,7 +47,7 @@ final class OnceMachine extends WrappedMachine
             return;
         }
 
-        final SimNode node = world.nodeEvents().acting();
+        final RunningMember node = world.nodeEvents().acting();
         final long index = header.index();
         Violation.check(Arrays.equals(call.command, Calls.bytes(buffer, offset, length)),
             "the state machine gets a command without its key or number", node.id(), index);

@@ -10,7 +10,9 @@ import io.ukehi.internal.raft.InMemoryLog;
 import io.ukehi.internal.raft.RecordingSender;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.replica.ReplicaLimits;
+import io.ukehi.internal.replica.SnapshotPolicy;
 import io.ukehi.internal.service.ClientReplies;
+import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.raft.Role;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
@@ -70,7 +72,9 @@ final class OtherCluster implements StateMachine
             }
         };
         final DoubtStore doubt = isBegun ? DoubtStore.NONE : new InMemoryDoubt().raiseNew();
-        replica = new Replica(config, new InMemoryLog(), hardState, doubt, new RecordingSender(memberId), this,
+        replica = new Replica(config, new InMemoryLog(), hardState, doubt,
+            SnapshotStore.inMemory(), SnapshotPolicy.BY_HAND,
+            new RecordingSender(memberId), this,
             new ReplicaLimits(64), replies);
         replica.start();
         frontend.serve(replica);

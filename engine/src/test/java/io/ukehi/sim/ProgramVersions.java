@@ -44,6 +44,12 @@ final class ProgramVersions
         return new Program(id, dialect.newStateMachine(), known);
     }
 
+    /** The state machine of a program that knows the version in force, and no later one. */
+    StateMachine startCurrent()
+    {
+        return new Program(0, dialect.newStateMachine(), inForce);
+    }
+
     /** An operator holds, releases or raises the version. */
     void order(final SimNode node, final SimRandom random)
     {

@@ -1,6 +1,8 @@
 package io.ukehi.sim;
 
+import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.replica.SnapshotPolicy;
+import io.ukehi.internal.snapshot.SnapshotConfig;
 
 /**
  * A seed's settings for {@link Reboots}. The lengths have a node's proportions, with segments of 32 KiB for 16 MiB.
@@ -26,6 +28,7 @@ record RebootSettings(
     static final int SEGMENT = 32 * 1024;
     static final int MIN_LOG = 4 * SEGMENT;
     static final int MAX_PAYLOAD_LENGTH = SEGMENT / 16;
+    static final SnapshotConfig SNAPSHOTS = new SnapshotConfig(0, 0, 4096, SnapshotConfig.RETENTION_DEFAULT, false);
 
     /** A short absence misses less log than the leader keeps, and a long one misses more. */
     enum Absence
@@ -48,6 +51,12 @@ record RebootSettings(
             0 == random.nextInt(3),
             Absence.values()[random.nextInt(Absence.values().length)],
             random.nextBoolean());
+    }
+
+    static LogConfig logConfig()
+    {
+        return new LogConfig().segmentLength(SEGMENT).pageLength(1024).maxPayloadLength(MAX_PAYLOAD_LENGTH)
+            .allocationSliceLength(SEGMENT);
     }
 
     /** Bytes of log after which a snapshot is due. */

@@ -1,9 +1,7 @@
 package io.ukehi.sim;
 
-import io.ukehi.internal.consensus.Raft;
+import io.ukehi.internal.checks.CheckPolicy;
 import io.ukehi.internal.replica.Replica;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -11,7 +9,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * A small simulation of a cluster with a large state, long commands, slow disks and a node's default policy for
  * snapshots. Under a steady load a member reboots or joins, and must catch up. {@link RebootRules} judges each step.
  */
-final class Reboots
+final class Reboots extends SteppedCluster<RebootMember>
 {
     static final long STEP_NS = 25 * SimSettings.MS;
     static final int SECOND_STEPS = 40;
@@ -19,25 +17,23 @@ final class Reboots
     /** A run costs about half as much as a {@link World}, so only one of this many seeds has one. */
     private static final int SEEDS_PER_RUN = 10;
 
-    final List<RebootMember> members = new ArrayList<>();
+    final CheckPolicy checks;
     final RebootSettings settings;
     final RebootRules rules;
     /** Bytes of the commands that any member has applied. */
     long position;
 
-    private final long seed;
-    private final SimRandom random;
     private final UnsafeBuffer command = new UnsafeBuffer(new byte[RebootSettings.MAX_PAYLOAD_LENGTH]);
-    private final StringBuilder story = new StringBuilder();
-    private int steps = 1;
+    private boolean isLoaded = true;
     private long dueBytes;
 
     Reboots(final long seed)
     {
-        this.seed = seed;
-        random = new SimRandom(seed).split(12);
+        super(seed, 12, STEP_NS);
         settings = RebootSettings.of(random);
         rules = new RebootRules(this);
+        checks = !settings.hasDigest() && 0 == random.nextInt(3) ?
+            CheckPolicy.OFF : CheckPolicy.every(1000 * SimSettings.MS);
     }
 
     /** Runs one seed, also for a {@link MutantHunt}. */
@@ -46,28 +42,13 @@ final class Reboots
         new Reboots(seed).run();
     }
 
-    /** @throws Violation if a rule is broken. */
-    void run()
+    @Override
+    void play()
     {
         if (0 != seed % SEEDS_PER_RUN)
         {
             return;
         }
-        try
-        {
-            play();
-        }
-        catch (final RuntimeException | AssertionError thrown)
-        {
-            members.forEach(member -> say(member.toString()));
-            // The engine wraps what the state machine throws.
-            throw thrown instanceof Violation violation ? violation :
-                thrown.getCause() instanceof Violation cause ? cause : new Violation(thrown.toString(), thrown);
-        }
-    }
-
-    private void play()
-    {
         final boolean isJoining = RebootSettings.Absence.NEW == settings.absence();
         for (int id = 1; id <= settings.size() + (isJoining ? 1 : 0); id++)
         {
@@ -87,13 +68,17 @@ final class Reboots
         rules.checkReturn(member);
 
         final long index = member.replica.appliedIndex();
-        await(() -> rules.hasSnapshotAfter(member, index), 12, "a member that is back takes snapshots like the others");
+        awaitIntervals(() -> rules.hasSnapshotAfter(member, index), 12,
+            "a member that is back takes snapshots like the others");
+        isLoaded = false;
+        awaitIntervals(() -> null != leader() && leader().isLevelWith(leader()), 12, "the cluster comes to rest");
+        FinalCheck.after(this, Ballast.program(settings), null, position);
     }
 
     private RebootMember reboot()
     {
         final RebootMember member = members.get(random.nextInt(members.size()));
-        member.losePower();
+        member.end(true, SteppedMember.NEVER);
         rules.onAway(leader());
         write(RebootSettings.Absence.SHORT == settings.absence() ?
             random.nextLong(settings.lag() * 3 / 4) : random.between(settings.lag(), 10 * settings.interval()));
@@ -105,17 +90,9 @@ final class Reboots
     {
         final RebootMember member = members.getLast();
         member.start();
-        await(() -> null != leader() && add(leader().replica.raft(), member.id), 2, "a member is added");
+        order(raft -> raft.reconfigure(raft.configuration().plusLearner(member.id, SteppedMember.addressOf(member.id))),
+            now -> now.isMember(member.id), 2L * settings.intervalSteps(), "a member is added");
         return member;
-    }
-
-    private static boolean add(final Raft raft, final int id)
-    {
-        if (!raft.configuration().isMember(id))
-        {
-            raft.changeConfiguration(raft.configuration().plusLearner(id, "member:" + id));
-        }
-        return raft.configurationAt(raft.commitIndex()).isMember(id);
     }
 
     /** The leader changes in the middle of the transfer, if there is one. */
@@ -133,7 +110,7 @@ final class Reboots
     /** A member gains at least an interval in each. It has more to apply if the leader has skipped snapshots. */
     private void awaitCatchingUp(final BooleanSupplier isSo)
     {
-        await(isSo, 6 + settings.skippedIntervals(), "a member catches up under load");
+        awaitIntervals(isSo, 6 + settings.skippedIntervals(), "a member catches up under load");
     }
 
     private boolean isBack(final RebootMember member)
@@ -142,36 +119,27 @@ final class Reboots
             position - member.machine.position < settings.interval() / 16;
     }
 
-    /** Null if no member leads. */
-    RebootMember leader()
-    {
-        return members.stream().filter(RebootMember::isLeader).findAny().orElse(null);
-    }
-
     private void write(final long bytes)
     {
         final long end = position + bytes;
-        await(() -> position >= end, 2 + 2 * bytes / settings.interval(), "the load goes on");
+        awaitIntervals(() -> position >= end, 2 + 2 * bytes / settings.interval(), "the load goes on");
     }
 
-    private void await(final BooleanSupplier isSo, final long intervals, final String what)
+    private void awaitIntervals(final BooleanSupplier isSo, final long intervals, final String what)
     {
-        final long lastStep = steps + intervals * settings.intervalSteps();
-        while (!isSo.getAsBoolean())
-        {
-            if (++steps > lastStep)
-            {
-                throw new Violation("liveness: " + what);
-            }
-            members.forEach(member -> member.step(steps));
-            rules.afterStep();
-        }
+        await(isSo, intervals * settings.intervalSteps(), what);
+    }
+
+    @Override
+    void afterStep()
+    {
+        rules.afterStep();
     }
 
     /** Proposes the commands of a step. Nobody repeats those that the leader refuses. */
     void offerLoad(final Replica leader)
     {
-        dueBytes += settings.interval() / settings.intervalSteps();
+        dueBytes += isLoaded ? settings.interval() / settings.intervalSteps() : 0;
         while (dueBytes > 0)
         {
             final int length = random.between(settings.commandLength() * 3 / 4, settings.commandLength());
@@ -180,19 +148,9 @@ final class Reboots
         }
     }
 
-    long timeNs()
+    @Override
+    String settings()
     {
-        return steps * STEP_NS;
-    }
-
-    void say(final String text)
-    {
-        story.append("\n  ").append(timeNs() / SimSettings.MS).append(" ms: ").append(text);
-    }
-
-    /** What has happened, for a failure. */
-    String describe()
-    {
-        return "seed " + seed + ", " + settings + story;
+        return settings + (CheckPolicy.OFF == checks ? ", no checks" : "");
     }
 }

@@ -2,19 +2,19 @@ package io.ukehi.sim;
 
 import io.ukehi.internal.checksum.Crc32c;
 import io.ukehi.internal.consensus.RaftConfig;
-import io.ukehi.internal.log.DoubtFile;
-import io.ukehi.internal.log.HardStateFile;
-import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.SegmentedLog;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.PeerMessage;
 import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.raft.RecordingSender;
+import io.ukehi.internal.replica.MemberStart;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.replica.ReplicaLimits;
 import io.ukehi.internal.replica.ReplicaListener;
 import io.ukehi.internal.replica.SessionLimits;
+import io.ukehi.internal.replica.SnapshotPolicy;
+import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.internal.statemachine.EntryHeader;
 import io.ukehi.log.CorruptionPolicy;
 import io.ukehi.log.Durability;
@@ -150,23 +150,20 @@ final class RepairCluster
         {
             bootId = newBootId;
             inbox.clear();
-            final long logId = IdentityFile.claim(disk, CLUSTER_ID, GROUP_ID, id, 100 + id);
-            final HardStateFile hardState = HardStateFile.open(disk);
-            wal = SegmentedLog.open(disk, new LogConfig()
+            final MemberStart start = new MemberStart(disk, disk, id, new LogConfig()
                 .segmentLength(segmentLength)
                 .maxPayloadLength(64)
                 .durability(durability)
                 .corruptionPolicy(policy)
-                .bootId(bootId)
-                .logId(logId), () -> nowNs);
-            final RaftConfig config = new RaftConfig(id, IDS);
+                .bootId(bootId), new SnapshotConfig(CLUSTER_ID, GROUP_ID, 512, 1)).open(100 + id, () -> nowNs);
+            wal = start.log();
+            final RaftConfig config = start.recover(new RaftConfig(id, IDS));
             config.runId = ++runId;
-            config.initialCommitIndex = wal.recovery().commitIndex();
             digest = 0;
             applied.clear();
             replica = new Replica(
-                config, wal, hardState,
-                DoubtFile.open(disk), new RecordingSender(id, RepairCluster.this::send),
+                config, wal, start.directory().hardState(), start.directory().doubt(), start.snapshots(),
+                SnapshotPolicy.BY_HAND, new RecordingSender(id, RepairCluster.this::send),
                 new Machine(), new ReplicaLimits(1024, 64, 64, 0xFFFF_FFFFL, SessionLimits.DEFAULT), new Listener());
             replica.start();
         }

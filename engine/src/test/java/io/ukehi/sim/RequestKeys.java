@@ -153,7 +153,7 @@ final class RequestKeys
     }
 
     /** A member's state machine gets a command with a key, as the first of all. */
-    void onApplied(final SimNode node, final Call call)
+    void onApplied(final RunningMember node, final Call call)
     {
         final Request request = call.request;
         final Keys table = node.replica().keys();

@@ -289,9 +289,10 @@ final class Restores implements ReplicaListener, ClientPresence
             config.configuration(Configuration.decode(snapshots.newest().members()), snapshots.newest().index());
         }
         replica = new Replica(
-            config, log, hardState, DoubtStore.NONE, message -> false, new Stateless(), new ReplicaLimits(
-            64, 64, 64, FencingToken.MAX_PART, new SessionLimits(8, YEAR_NS, 8, 1024, 1024), 1024, 1024), this)
-            .snapshots(snapshots, SnapshotPolicy.BY_HAND);
+            config, log, hardState, DoubtStore.NONE,
+            snapshots, SnapshotPolicy.BY_HAND,
+            message -> false, new Stateless(), new ReplicaLimits(
+            64, 64, 64, FencingToken.MAX_PART, new SessionLimits(8, YEAR_NS, 8, 1024, 1024), 1024, 1024), this);
         replica.start();
         runUntil(() -> replica.gate().isDeciding() && replica.gate().takesKeysAndNames() == terms.areSet());
     }

@@ -100,7 +100,7 @@ final class SenderNames
     }
 
     /** A member's state machine learns of a session. */
-    void onSessionOpened(final SimNode node, final long sessionId)
+    void onSessionOpened(final RunningMember node, final long sessionId)
     {
         final SenderState sender = node.replica().sessions().get(sessionId).sender();
         if (null == sender || bySession.containsKey(sessionId))
@@ -139,7 +139,7 @@ final class SenderNames
     }
 
     /** A member's state machine gets a numbered command, as the first of all. */
-    void onApplied(final SimNode node, final long sessionId, final Call call)
+    void onApplied(final RunningMember node, final long sessionId, final Call call)
     {
         final Name name = call.holder.name;
         Violation.check(sessionId == name.sessionId && call.holder == name.holders.getLast(),

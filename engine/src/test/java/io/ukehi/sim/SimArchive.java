@@ -21,9 +21,13 @@ final class SimArchive implements ArchiveDirectory
     /** Sees each change before it happens. */
     interface Witness
     {
-        void onPublish(String name, byte[] bytes);
+        default void onPublish(final String name, final byte[] bytes)
+        {
+        }
 
-        void onDelete(String name);
+        default void onDelete(final String name)
+        {
+        }
     }
 
     final TreeMap<String, byte[]> files = new TreeMap<>();
@@ -40,6 +44,21 @@ final class SimArchive implements ArchiveDirectory
     {
         this.random = random;
         this.witness = witness;
+    }
+
+    /** An archive that nobody watches. */
+    SimArchive(final SimRandom random)
+    {
+        this(random, new Witness() {});
+    }
+
+    /** A healthy archive with the same files, which nobody watches. */
+    SimArchive copy()
+    {
+        final SimArchive copy = new SimArchive(random);
+        copy.files.putAll(files);
+        copy.directories.addAll(directories);
+        return copy;
     }
 
     private void mayFail() throws IOException

@@ -6,6 +6,7 @@ import io.ukehi.internal.aeron.stream.DropReason;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.consensus.RaftInvariants;
+import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.RecoveryReport;
 import io.ukehi.internal.log.SegmentedLog;
 import io.ukehi.internal.raft.ClusterListener;
@@ -14,11 +15,10 @@ import io.ukehi.internal.raft.HardStateStore;
 import io.ukehi.internal.raft.RaftListener;
 import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.replica.MemberDirectory;
+import io.ukehi.internal.replica.MemberStart;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.replica.ReplicaLimits;
 import io.ukehi.internal.replica.SessionLimits;
-import io.ukehi.internal.replica.SnapshotStart;
-import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.internal.transport.DropCounters;
 import io.ukehi.internal.transport.PeerAdapter;
@@ -32,12 +32,11 @@ import org.agrona.DirectBuffer;
  * A complete node over all of its runs: the production classes from the peers' codec to the files, with simulated
  * clocks, links and disk. From one run to the next only the disk stays, and the observers' notes on it.
  */
-final class SimNode implements RaftInvariants.Replica
+final class SimNode implements RaftInvariants.Replica, RunningMember
 {
     private static final int READ_QUEUE_LENGTH = 8 * 1024;
     private static final long CLUSTER_ID = SimFrontend.CLUSTER_ID;
     private static final int GROUP_ID = SimFrontend.GROUP_ID;
-    private static final int SNAPSHOT_CHUNK_LENGTH = 512;
     private static final int FEW_TIMERS = 8;
     private static final int SHORT_LIMIT_PART = 3;
 
@@ -111,35 +110,30 @@ final class SimNode implements RaftInvariants.Replica
         final SimDisk storage = disk.storage();
         // Not from the node's stream, so that the choice changes no other choice of the seed.
         final boolean isMapped = new SimRandom(world.seed()).split(13).split(id).split(startCount).nextBoolean();
-        final MemberDirectory directory = MemberDirectory.open(
-            storage, CLUSTER_ID, GROUP_ID, id, random.nextLong() | 1,
-            settings.logConfig(world.dialect().maxCommandLength(), bootId).isMapped(isMapped), clock);
-        wal = directory.log();
-        recovery = wal.recovery();
+        final LogConfig logConfig = settings.logConfig(world.dialect().maxCommandLength(), bootId).isMapped(isMapped);
+        final MemberStart start = new MemberStart(storage, storage, id, logConfig, settings.snapshotConfig())
+            .open(random.nextLong() | 1, clock);
+        final MemberDirectory directory = start.directory();
+        wal = start.log();
+        recovery = start.recovery();
         if (world.isTraced())
         {
             world.say("node " + id + (isMapped ? " maps its log and" : "") + " recovers: " + recovery);
         }
         hardState.attach(directory.hardState());
         doubt.attach(directory.doubt());
-        snapshots = null == settings.snapshots ? null : SnapshotStore.open(storage, new SnapshotConfig(
-            CLUSTER_ID, GROUP_ID, SNAPSHOT_CHUNK_LENGTH, settings.snapshotRetention, null == settings.byBytes));
-        final long snapshotIndex = null == snapshots ? 0 : SnapshotStart.reconcile(snapshots, wal);
+        snapshots = start.snapshots();
+        final long snapshotIndex = snapshotIndex();
         Violation.check(snapshotIndex <= world.invariants().committedIndex(),
             "a snapshot holds only what is committed", id, snapshotIndex);
         log.attach(wal);
         rules.checkRecovered(recovery.commitIndex());
-        final RaftConfig config = settings.raftConfig(id, directory.logId(), random);
-        config.initialCommitIndex = Math.max(snapshotIndex, recovery.commitIndex());
+        final RaftConfig config = start.recover(settings.raftConfig(id, random));
         config.keys = world.keys().termsOf(id);
         config.maxCommandLength = world.dialect().maxCommandLength() /
             (settings.hasShortLimits && world.dialect().isKeyValue() && 0 == random.nextInt(4) ? SHORT_LIMIT_PART : 1);
         maxCommandLength = config.maxCommandLength;
         rules.begin();
-        if (snapshotIndex > 0)
-        {
-            config.configuration(snapshotMembers(), snapshotIndex);
-        }
         lastSend.forget();
         ownTime.begin();
         listened.begin(clock.nanoTime());
@@ -147,22 +141,19 @@ final class SimNode implements RaftInvariants.Replica
         frontend = new SimFrontend(world, id, new Station(channel, null, id, this::wakeForClient), random);
         final NodeListener listener = new NodeListener(world, this);
         final StateMachine started = new SlowLoading(world.programs().start(id, random), world.seed() + startCount);
-        final StateMachine program = world.hasLongReplies() ? new LongReplies(started, this) : started;
+        final StateMachine program = world.hasLongReplies() ? new LongReplies(started, world) : started;
         final SessionLimits sessionLimits = settings.sessionLimits(world.hasLongReplies() ?
             random.between(LongReplies.MAX_LENGTH, 4 * LongReplies.MAX_LENGTH) : Long.MAX_VALUE);
         final boolean hasFewTimers = settings.hasFewTimers && world.dialect().isKeyValue();
         replica = new Replica(
-            config, log, hardState, doubt, sender, hasFewTimers ? new CheckedTimerLimit(program, this) : program,
+            config, log, hardState, doubt, snapshots, settings.snapshotsOf(id),
+            sender, hasFewTimers ? new CheckedTimerLimit(program, this) : program,
             new ReplicaLimits(
                 settings.applyLimit, settings.pendingLimit, world.maxReplyLength(), settings.maxTokenSequence,
                 sessionLimits, READ_QUEUE_LENGTH, settings.pendingLength,
                 hasFewTimers ? random.between(1, FEW_TIMERS) : Configuration.NO_TIMER_LIMIT)
                 .with(world.checks().policyOf(id)),
             listener);
-        if (null != snapshots)
-        {
-            replica.snapshots(snapshots, settings.snapshotsOf(id));
-        }
         replica.cluster(directory.cluster(), ClusterListener.NOBODY);
         introductionDueNs = 0;
         hearing = new Hearing(this, replica.raft(), settings.electionMinNs);
@@ -262,7 +253,7 @@ final class SimNode implements RaftInvariants.Replica
     int flushStep()
     {
         clock.worldTime(world.timeNs());
-        return wal.flusher().doWork() + (null == snapshots ? 0 : snapshots.worker().doWork());
+        return wal.flusher().doWork() + snapshots.worker().doWork();
     }
 
     void deliver(final SimEvent event)
@@ -375,7 +366,8 @@ final class SimNode implements RaftInvariants.Replica
         return lastSend;
     }
 
-    Replica replica()
+    @Override
+    public Replica replica()
     {
         return replica;
     }
@@ -460,6 +452,11 @@ final class SimNode implements RaftInvariants.Replica
     NodeDisk disk()
     {
         return disk;
+    }
+
+    long bootId()
+    {
+        return bootId;
     }
 
     SimClock clock()

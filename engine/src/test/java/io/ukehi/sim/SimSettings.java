@@ -7,6 +7,7 @@ import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.replica.SessionLimits;
 import io.ukehi.internal.replica.SnapshotPolicy;
+import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.internal.statemachine.Pushes;
 import io.ukehi.log.CorruptionPolicy;
 import io.ukehi.log.Durability;
@@ -22,6 +23,7 @@ final class SimSettings
     static final long MS = 1_000_000L;
 
     private static final int MAX_SIZE = 7;
+    private static final int SNAPSHOT_CHUNK_LENGTH = 512;
     private static final int HOARDED_ENTRIES = 1_000;
     private static final int SHORT_TAIL = 4;
     private static final int MAX_VALUE_LENGTH = 800;
@@ -351,6 +353,10 @@ final class SimSettings
     /** When a node takes snapshots, and how much log it keeps below one. */
     SnapshotPolicy snapshotsOf(final int id)
     {
+        if (null == snapshots)
+        {
+            return SnapshotPolicy.BY_HAND;
+        }
         if (null != byBytes)
         {
             return byBytes;
@@ -406,7 +412,7 @@ final class SimSettings
             (null == byBytes ? "" : ", snapshots by bytes");
     }
 
-    RaftConfig raftConfig(final int id, final long logId, final SimRandom ofNode)
+    RaftConfig raftConfig(final int id, final SimRandom ofNode)
     {
         final RaftConfig config = new RaftConfig(id);
         config.configuration = id > members ? Configuration.NONE :
@@ -419,7 +425,6 @@ final class SimSettings
         config.maxInflightMessages = maxInflightMessages();
         config.randomSeed = ofNode.nextLong();
         config.runId = ofNode.nextLong() | 1;
-        config.logId = logId;
         config.newIdentity = ofNode.nextLong() | 1;
         config.bootstrapTimeoutNs = bootstrapNs();
         config.witnessTimeoutNs = 8 * introductionNs();
@@ -431,6 +436,12 @@ final class SimSettings
         config.readLeaseMarginNs = readLeaseMarginNs;
         config.snapshotBytesPerSecond = snapshotBytesPerSecond;
         return config;
+    }
+
+    SnapshotConfig snapshotConfig()
+    {
+        return new SnapshotConfig(
+            SimFrontend.CLUSTER_ID, SimFrontend.GROUP_ID, SNAPSHOT_CHUNK_LENGTH, snapshotRetention, null == byBytes);
     }
 
     LogConfig logConfig(final int maxCommandLength, final long bootId)

@@ -2,14 +2,16 @@ package io.ukehi.sim;
 
 import java.io.PrintStream;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /**
  * Runs the simulator, from a test with {@link #check} or from the command line with {@code --seed N [--seeds N]
- * [--events N] [--trace | --digest | --mix-ups | --upgrades]}. The command line runs each seed as a cluster with faults
- * ({@link World}), with {@link Restores}, {@link Upgrades}, {@link Reboots} and {@link Archives}, and as clusters with
- * operators' mistakes ({@link MixUps}). {@code --mix-ups} and {@code --upgrades} run only that part.
+ * [--events N] [--trace | --digest | --mix-ups | --upgrades | --procedures]}. The command line runs each seed as a
+ * cluster with faults ({@link World}), with {@link Restores}, {@link Upgrades}, {@link Procedures}, {@link Reboots} and
+ * {@link Archives}, and as clusters with operators' mistakes ({@link MixUps}). The last three options run only that
+ * part.
  */
 public final class Simulate
 {
@@ -35,6 +37,7 @@ public final class Simulate
         long events = 20_000;
         boolean isTracing = false;
         boolean isDigest = false;
+        final FeaturePairs pairs = new FeaturePairs();
         LongFunction<String> part = null;
         for (int i = 0; i < args.length; i++)
         {
@@ -47,10 +50,11 @@ public final class Simulate
                 case "--digest" -> isDigest = true;
                 case "--mix-ups" -> part = Simulate::mixUpReport;
                 case "--upgrades" -> part = Simulate::upgradeReport;
+                case "--procedures" -> part = each -> procedureReport(each, pairs);
                 default ->
                 {
                     out.println("usage: simulate [--seed N] [--seeds N] [--events N] " +
-                        "[--trace | --digest | --mix-ups | --upgrades]");
+                        "[--trace | --digest | --mix-ups | --upgrades | --procedures]");
                     return 2;
                 }
             }
@@ -63,7 +67,12 @@ public final class Simulate
             }
             return 0;
         }
-        return null != part ? runPart(part, seed, seeds, out) : live(seed, seeds, events, isTracing, out);
+        final int code = null != part ? runPart(part, seed, seeds, out) : live(seed, seeds, events, isTracing, out);
+        if (List.of(args).contains("--procedures"))
+        {
+            out.println(pairs);
+        }
+        return code;
     }
 
     /** @param part runs one of a seed's simulations, and returns what went wrong, or null. */
@@ -102,6 +111,15 @@ public final class Simulate
         return reportOf(upgrades::run, upgrades::describe, seed + " --upgrades");
     }
 
+    /** What went wrong in a seed's {@link Procedures}, null if nothing did. */
+    private static String procedureReport(final long seed, final FeaturePairs pairs)
+    {
+        final Procedures procedures = new Procedures(seed);
+        final String report = reportOf(procedures::run, procedures::describe, seed + " --procedures");
+        pairs.add(procedures.used);
+        return report;
+    }
+
     /** What went wrong first in a seed's small simulations; null if nothing did. */
     private static String smallReport(final long seed)
     {
@@ -110,6 +128,7 @@ public final class Simulate
         final Archives archives = new Archives(seed);
         String report = reportOf(restores::run, restores::describe, Long.toString(seed));
         report = null != report ? report : upgradeReport(seed);
+        report = null != report ? report : procedureReport(seed, new FeaturePairs());
         report = null != report ? report : reportOf(reboots::run, reboots::describe, Long.toString(seed));
         report = null != report ? report : reportOf(archives::run, archives::describe, Long.toString(seed));
         return null != report ? report : mixUpReport(seed);
@@ -159,6 +178,7 @@ public final class Simulate
                 total += world.events();
                 new Restores(seed + i).run();
                 Upgrades.simulate(seed + i);
+                Procedures.simulate(seed + i);
                 Reboots.simulate(seed + i);
                 Archives.simulate(seed + i);
                 bad += isGood(mixUpReport(seed + i), out) ? 0 : 1;

@@ -19,6 +19,7 @@ public final class Swarm
     private final long events;
     private final AtomicLong next = new AtomicLong();
     private final long[] hits = new long[FaultKind.values().length];
+    private final FeaturePairs pairs = new FeaturePairs();
     private LongConsumer simulation = this::runWorlds;
     private long lived;
     private long livedEvents;
@@ -95,6 +96,9 @@ public final class Swarm
         new MixUps(seed).run();
         new Restores(seed).run();
         Upgrades.simulate(seed);
+        final Procedures procedures = new Procedures(seed);
+        procedures.run();
+        pairs.add(procedures.used);
         Reboots.simulate(seed);
         Archives.simulate(seed);
     }
@@ -192,6 +196,6 @@ public final class Swarm
         {
             text.append(String.format("  mark  %-28s %,15d%n", mark, mark.hits()));
         }
-        return text.toString();
+        return text.append(pairs).append('\n').toString();
     }
 }

@@ -2,6 +2,7 @@ package io.ukehi.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.ukehi.internal.assertion.CoverageMark;
 import io.ukehi.internal.settings.SettingList;
@@ -27,7 +28,7 @@ class SwarmTest
     private static final long BASE = Long.getLong("ukehi.sim.seed", 1);
     private static final long SEEDS = Long.getLong("ukehi.sim.seeds", 1_000);
     private static final long EVENTS = Long.getLong("ukehi.sim.events", 20_000);
-    private static final long BATCH = 50;
+    private static final long BATCH = 20;
     /** Some branches are reached in one of a thousand worlds. */
     private static final long MAX_FIXED_SEEDS = 10_000;
 
@@ -64,10 +65,13 @@ class SwarmTest
     void shouldReachEveryFaultAndRareBranchWithFixedSeeds()
     {
         assertTrue(CoverageMark.isOn(), "set -D" + CoverageMark.PROPERTY + "=true");
+        final SearchTime time = new SearchTime();
         for (long done = 0; done < MAX_FIXED_SEEDS && !(MISSING_FAULTS.isEmpty() && missingMarks().isEmpty());
             done += BATCH)
         {
-            System.out.println("not reached yet: " + MISSING_FAULTS + " " + missingMarks());
+            final String missing = "not reached yet: " + MISSING_FAULTS + " " + missingMarks();
+            System.out.println(missing);
+            assumeFalse(time.isUp(), missing + "; .ci/release seeds has no limit");
             run(BASE + done, BATCH);
         }
         assertEquals(Set.of(), MISSING_FAULTS, "faults that no seed has met");

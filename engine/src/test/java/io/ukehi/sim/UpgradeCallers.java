@@ -50,7 +50,7 @@ final class UpgradeCallers
     {
         sequence++;
         kind = newKind;
-        key = world.isCalm() || random.nextBoolean() ? NONE : kind * KEYS + random.nextInt(KEYS);
+        key = world.isCalm || random.nextBoolean() ? NONE : kind * KEYS + random.nextInt(KEYS);
     }
 
     boolean isAnswered()
@@ -70,11 +70,11 @@ final class UpgradeCallers
             return;
         }
 
-        if (!world.isCalm() && random.chance(rate))
+        if (!world.isCalm && random.chance(rate))
         {
             propose(replica);
         }
-        if (!world.isCalm() && isAnswered() && random.chance(rate))
+        if (!world.isCalm && isAnswered() && random.chance(rate))
         {
             send(random.nextInt(kinds));
         }

@@ -92,7 +92,7 @@ final class UpgradeOperator
 
     private void restart(final UpgradeMember member, final Release release)
     {
-        member.end(false, world.isCalm() ? 0 : random.nextLong(1 + random.nextLong(4 * UpgradeMember.ELECTION_MAX_NS)));
+        member.end(false, world.isCalm ? 0 : random.nextLong(1 + random.nextLong(4 * UpgradeMember.ELECTION_MAX_NS)));
         member.release = release;
     }
 
@@ -101,7 +101,7 @@ final class UpgradeOperator
         final Matcher skip = SKIP.matcher(member.stopMessage);
         if (isWatching)
         {
-            member.end(false, Long.MAX_VALUE / 2);
+            member.end(false, SteppedMember.NEVER);
         }
         else if (skip.find())
         {
@@ -137,8 +137,11 @@ final class UpgradeOperator
         }
     }
 
-    /** Makes one more change in a healthy cluster, where its outcome is certain. */
-    void tryLastRelease()
+    /**
+     * Makes one more change in a healthy cluster, where its outcome is certain. Returns a running member with the
+     * recorded state.
+     */
+    UpgradeMember tryLastRelease()
     {
         final UpgradeMember member = world.members.get(random.nextInt(world.members.size()));
         final Release release = corrected(world.chronicle.result);
@@ -157,6 +160,9 @@ final class UpgradeOperator
         {
             changePast(release);
         }
+        final UpgradeMember model = world.members.get(member.id % world.members.size());
+        world.await(() -> model.rules.ledger.state.isSame(world.chronicle.result.state()), "a member is up to date");
+        return model;
     }
 
     private void changeWords(final UpgradeMember member, final Release release)

@@ -14,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Holds one run of a member of {@link Upgrades} against the {@link Chronicle} and against the member's own log. */
-final class UpgradeRules
+final class UpgradeRules implements Ledger.Observer
 {
     private static final Pattern RANGE = Pattern.compile("after entries (\\d+) to (\\d+)");
     /** The engine needs two digests to learn that they are slow. */
@@ -53,7 +53,8 @@ final class UpgradeRules
     }
 
     /** The engine catches what a state machine throws, so the world keeps the violation. */
-    void check(final boolean isSo, final String rule, final long index)
+    @Override
+    public void check(final boolean isSo, final String rule, final long index)
     {
         if (!isSo)
         {
@@ -163,7 +164,8 @@ final class UpgradeRules
             finding -> index == finding.index() && !finding.isResult() && finding.calls().get(call));
     }
 
-    void onCall(final long index, final int call)
+    @Override
+    public void onCall(final long index, final int call)
     {
         observe();
         check(!isRecorded(index, call), "a call that has failed stays failed", index);
@@ -173,14 +175,16 @@ final class UpgradeRules
             "a member that catches up learns of a failure before it makes the call", index);
     }
 
-    void onSkipped(final long index, final int call)
+    @Override
+    public void onSkipped(final long index, final int call)
     {
         observe();
         check(isRecorded(index, call) && chronicle.failures.containsKey(index) || member.skips(index, call),
             "a call is skipped only if a committed record or the operator says so", index);
     }
 
-    void onDigest(final long digest)
+    @Override
+    public void onDigest(final long digest)
     {
         final long index = member.replica.appliedIndex();
         chronicle.statesByDigest.put(digest, ledger.state);
@@ -192,16 +196,18 @@ final class UpgradeRules
         }
     }
 
-    void onLoaded(final long digest)
+    @Override
+    public Lineage onLoaded(final long digest)
     {
-        ledger.state = chronicle.statesByDigest.get(digest);
         ledger.loadedIndex = member.replica.snapshotIndex();
         ledger.appliedIndex = ledger.loadedIndex;
         ledger.failed.clear();
         frozen = null;
+        return chronicle.statesByDigest.get(digest);
     }
 
-    void onFrozen()
+    @Override
+    public void onFrozen()
     {
         frozen = ledger.state;
         frozenIndex = member.replica.appliedIndex();
@@ -221,7 +227,8 @@ final class UpgradeRules
         world.onUncheckedSnapshot();
     }
 
-    void onShown(final String how)
+    @Override
+    public void onShown(final String how)
     {
         observe();
         check(null == departure() && !hasMissedFailure(), "no member that differs from its log " + how,

@@ -2,8 +2,6 @@ package io.ukehi.sim;
 
 import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.replica.SnapshotPolicy;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -11,47 +9,29 @@ import java.util.function.BooleanSupplier;
  * power. {@link UpgradeRules} and the {@link Chronicle} judge each step. At the end the faults stop, and an operator
  * who follows the messages must get all members to run with the recorded state.
  */
-final class Upgrades
+final class Upgrades extends SteppedCluster<UpgradeMember>
 {
     private static final long STEP_NS = 5 * SimSettings.MS;
     private static final int FAULTY_STEPS = 500;
     private static final int PATIENCE_STEPS = 10_000;
-    private static final int MAX_DELAY_STEPS = 64;
 
-    final List<UpgradeMember> members = new ArrayList<>();
     final Chronicle chronicle;
     final UpgradeOperator operator;
     final UpgradeCallers callers;
     final SnapshotPolicy snapshots;
     final long checkIntervalNs;
 
-    private final long seed;
-    private final SimRandom random;
-    private final double lossRate;
-    private final double lateRate;
     private final int stepsPerFault;
-    /** The messages for each member and each of the next steps. */
-    private final List<List<byte[]>> inboxes = new ArrayList<>();
-    private final StringBuilder story = new StringBuilder();
-    /** One side of a partition: a bit for each member, by its id. */
-    private int side;
-    private int steps = 1;
-    private boolean isCalm = true;
     private boolean hasUncheckedSnapshot;
-    private Violation failure;
 
     Upgrades(final long seed)
     {
-        this.seed = seed;
-        random = new SimRandom(seed).split(9);
+        super(seed, 9, STEP_NS);
+        delaySteps = 1;
         final int size = new int[]{1, 2, 3, 3, 3, 3, 3, 3, 4, 5}[random.nextInt(10)];
         for (int id = 1; id <= size; id++)
         {
             members.add(new UpgradeMember(this, id, random.split(id)));
-        }
-        while (inboxes.size() < size * MAX_DELAY_STEPS)
-        {
-            inboxes.add(new ArrayList<>());
         }
         lossRate = random.rate(2, 0.2);
         lateRate = random.rate(2, 0.2);
@@ -71,34 +51,23 @@ final class Upgrades
         new Upgrades(seed).run();
     }
 
-    /** @throws Violation if a rule is broken. */
-    void run()
+    @Override
+    void play()
     {
-        try
+        await(() -> members.stream().allMatch(member -> member.isReady() && member.replica.checks().areAgreed() &&
+            member.replica.sessions().count() > 0), "the cluster begins");
+        isCalm = false;
+        for (int i = 0; i < FAULTY_STEPS && !hasUncheckedSnapshot; i++)
         {
-            await(() -> members.stream().allMatch(member -> member.isReady() && member.replica.checks().areAgreed() &&
-                member.replica.sessions().count() > 0), "the cluster begins");
-            isCalm = false;
-            for (int i = 0; i < FAULTY_STEPS && !hasUncheckedSnapshot; i++)
+            if (0 == random.nextInt(stepsPerFault))
             {
-                if (0 == random.nextInt(stepsPerFault))
-                {
-                    strike();
-                }
-                step();
+                strike();
             }
-            if (!hasUncheckedSnapshot)
-            {
-                recover();
-            }
+            step();
         }
-        catch (final Throwable thrown)
+        if (!hasUncheckedSnapshot)
         {
-            throw fail(thrown instanceof Violation violation ? violation : new Violation(thrown.toString(), thrown));
-        }
-        finally
-        {
-            members.forEach(member -> member.end(false, 0));
+            recover();
         }
     }
 
@@ -144,7 +113,8 @@ final class Upgrades
         Violation.check(log.lastIndex() == lastIndex || log.lastTerm() > lastTerm,
             "an idle cluster appends nothing", 1, lastIndex);
         settle(Ledger.PLAIN);
-        operator.tryLastRelease();
+        final UpgradeMember model = operator.tryLastRelease();
+        FinalCheck.after(this, Ledger.program(model.release, chronicle), null, model.rules.ledger.stateDigest());
     }
 
     /** Sends a command, and waits until all members have the state that the log records after it. */
@@ -168,55 +138,14 @@ final class Upgrades
 
     void await(final BooleanSupplier isSo, final String what)
     {
-        for (int i = 0; !isSo.getAsBoolean(); i++)
+        await(() ->
         {
-            if (PATIENCE_STEPS == i)
-            {
-                throw new Violation("liveness: without faults " + what);
-            }
-            step();
             if (members.stream().allMatch(member -> member.isReady() && member.replica.checks().isDisputed()))
             {
                 operator.unify();
             }
-        }
-    }
-
-    private void step()
-    {
-        steps++;
-        for (final UpgradeMember member : members)
-        {
-            final List<byte[]> inbox = inbox(member.id, 0);
-            member.step(inbox);
-            inbox.clear();
-        }
-        if (null != failure)
-        {
-            throw failure;
-        }
-    }
-
-    private List<byte[]> inbox(final int id, final int delaySteps)
-    {
-        return inboxes.get((id - 1) * MAX_DELAY_STEPS + (steps + delaySteps) % MAX_DELAY_STEPS);
-    }
-
-    /** A message arrives in the next step, or late, or both, or never. */
-    void send(final int fromId, final int toId, final byte[] message)
-    {
-        if ((side >> fromId & 1) != (side >> toId & 1))
-        {
-            return;
-        }
-        if (isCalm || !random.chance(lossRate))
-        {
-            inbox(toId, 1).add(message);
-        }
-        if (!isCalm && random.chance(lateRate))
-        {
-            inbox(toId, random.between(2, random.between(2, MAX_DELAY_STEPS - 1))).add(message);
-        }
+            return isSo.getAsBoolean();
+        }, PATIENCE_STEPS, "without faults " + what);
     }
 
     /** The operator has forced a snapshot. No build can correct it if it is wrong, so the run ends here. */
@@ -225,31 +154,9 @@ final class Upgrades
         hasUncheckedSnapshot = true;
     }
 
-    /** Returns the first violation of the run. */
-    Violation fail(final Violation violation)
+    @Override
+    String settings()
     {
-        failure = null == failure ? violation : failure;
-        return failure;
-    }
-
-    boolean isCalm()
-    {
-        return isCalm;
-    }
-
-    long timeNs()
-    {
-        return steps * STEP_NS;
-    }
-
-    void say(final String text)
-    {
-        story.append("\n  ").append(timeNs() / SimSettings.MS).append(" ms: ").append(text);
-    }
-
-    /** What has happened, for a failure. */
-    String describe()
-    {
-        return "seed " + seed + ", " + members.size() + " members with different builds" + story;
+        return members.size() + " members with different builds";
     }
 }

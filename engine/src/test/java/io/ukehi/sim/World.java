@@ -143,6 +143,11 @@ public final class World
                 lastChecks.checkLiveness();
             }
             isUndecided = lastChecks.checkHistory();
+            // A user's state machine may have no snapshots, or timers that never come to rest.
+            if (!isHalted && dialect.isKeyValue())
+            {
+                lastChecks.checkFinally();
+            }
         }
         catch (final Throwable thrown)
         {

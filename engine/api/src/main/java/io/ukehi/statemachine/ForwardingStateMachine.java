@@ -8,6 +8,9 @@ import org.agrona.DirectBuffer;
  * Passes every call on to another state machine. Extend it to add something, such as metrics, and call {@code super} in
  * the methods that you override. A wrapper that implements {@link StateMachine} itself silently hides each method that
  * it forgets or that a later release adds.
+ * <p>
+ * An exception of the wrapper's own code stops the node, also if the other machine lets its commands fail alone. If
+ * the wrapper has replicated state of its own, override {@link #undoCallback()} to undo that too.
  */
 public abstract class ForwardingStateMachine implements StateMachine
 {

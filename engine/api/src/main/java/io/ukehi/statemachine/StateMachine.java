@@ -317,8 +317,8 @@ public interface StateMachine
 
     /**
      * Called after a {@link Callback} has thrown a {@link RuntimeException}. If the state machine undoes all that the
-     * callback has done, only that command or event fails. The {@link Services} cannot undo anything, so the callback
-     * must not have used them yet. A {@code TableMachine} implements this method.
+     * callback has done, only that command or event fails. The {@link Services} cannot undo anything, so the node stops
+     * if the callback has used them. A {@code TableMachine} implements this method.
      *
      * @return whether the state is as if {@link #onSkipped} had been called instead. If not, which is the default, the
      *         node stops.

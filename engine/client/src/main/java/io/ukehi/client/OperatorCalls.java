@@ -175,11 +175,15 @@ final class OperatorCalls
     {
         final boolean isForLeader = UkehiClient.ANY_MEMBER == memberId;
         final long deadlineNs = clock.nanoTime() + timeoutNs;
+        final long[] unansweredTerm = {Long.MAX_VALUE};
+        // A repeated request must not make the next leader step down too.
+        final BooleanSupplier hasSteppedDown =
+            () -> AdminOperation.STEP_DOWN == operation && core.leader.term() > unansweredTerm[0];
         final BooleanSupplier isSent = () ->
         {
             // An operator needs a leader, but no session: the cluster may be unable to confirm one.
             final int id = !isForLeader ? memberId : core.leader.isFound() ? core.leader.member().id : -1;
-            return id > 0 && core.askAdmin(member(id), operation, targetId, subject);
+            return hasSteppedDown.getAsBoolean() || id > 0 && core.askAdmin(member(id), operation, targetId, subject);
         };
         AdminAnswer answer = null;
         for (int asked = 0; 0 == asked ? timeoutNs > 0 : calls.turn(deadlineNs); asked++)
@@ -188,16 +192,17 @@ final class OperatorCalls
             {
                 break;
             }
+            if (hasSteppedDown.getAsBoolean())
+            {
+                return new AdminAnswer(AdminCode.STARTED, "");
+            }
+            final long term = core.leader.term();
             final long tryNs = Math.min(ctx.keepAliveTimeoutNs(), deadlineNs - clock.nanoTime());
             calls.await(() -> null != core.adminAnswer, tryNs, WHEN);
             answer = core.adminAnswer;
+            unansweredTerm[0] = null == answer ? term : unansweredTerm[0];
             lastText = null == answer ? "" : answer.text();
             final AdminOutcome code = null == answer ? null : answer.outcome();
-            if (AdminOutcome.NO_SUCH_MEMBER == code && AdminOperation.REMOVE_MEMBER == operation && asked > 0)
-            {
-                // An earlier request has removed the member, but its answer was lost with the leader or came too late.
-                return new AdminAnswer(AdminCode.DONE, "");
-            }
             if (null != code && !(isForLeader && (AdminOutcome.NOT_LEADER == code || AdminOutcome.RECOVERING == code)))
             {
                 return answer;

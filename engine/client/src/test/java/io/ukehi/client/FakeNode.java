@@ -90,6 +90,7 @@ public final class FakeNode implements AutoCloseable
     /** Answers with the query itself, at index 77. */
     public QueryHandler queryHandler = (node, correlationId, bytes, offset, length) ->
         node.answer(correlationId, QueryCode.ANSWERED, 77, bytes, offset, length);
+    /** Null if the answer is lost. */
     public AdminCode adminCode = AdminCode.STARTED;
     public String adminText = "";
     public final List<String> operations = new ArrayList<>();
@@ -441,6 +442,10 @@ public final class FakeNode implements AutoCloseable
         operations.add(message.operation() + " " + message.targetId() +
             (message.memberLength() > 0 ? " " + message.member() : ""));
         onOperation.run();
+        if (null == adminCode)
+        {
+            return;
+        }
         final AdminReplyEncoder adminReply = new AdminReplyEncoder();
         adminReply.wrapAndApplyHeader(buffer, 0, headerEncoder)
             .groupId(groupId).clusterId(clusterId).clientId(clientId).correlationId(message.correlationId())

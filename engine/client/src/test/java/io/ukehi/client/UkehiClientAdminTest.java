@@ -89,6 +89,20 @@ class UkehiClientAdminTest
     }
 
     @Test
+    @Tag("long")
+    void shouldNotMakeTheNextLeaderStepDownWhenTheAnswerIsLost()
+    {
+        cluster.node(2).adminCode = null;
+        cluster.node(2).onOperation = () ->
+        {
+            cluster.lead(1, 6);
+            cluster.node(2).redirect();
+        };
+        assertEquals(AdminOutcome.STARTED, client.stepDown(TIMEOUT.multipliedBy(5)));
+        assertEquals(List.of(), cluster.node(1).operations);
+    }
+
+    @Test
     void shouldAskTheMemberThatIsToTakeASnapshot()
     {
         cluster.node(3).adminCode = AdminCode.UNSUPPORTED;

@@ -18,7 +18,6 @@ import io.ukehi.internal.replica.ReplicaLimits;
 import io.ukehi.internal.replica.ReplicaListener;
 import io.ukehi.internal.replica.SessionLimits;
 import io.ukehi.internal.replica.SnapshotPolicy;
-import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.internal.statemachine.ClaimResult;
 import io.ukehi.internal.statemachine.CommandLayout;
@@ -82,8 +81,7 @@ final class MemberInMemory<M extends StateMachine> implements ReplicaListener
     private final Supplier<M> factory;
     private final ScratchStorage storage = new ScratchStorage();
     private final HardStateFile hardState = HardStateFile.open(storage);
-    private final SnapshotStore snapshots = SnapshotStore.open(
-        new ScratchStorage(), new SnapshotConfig(1, 0, SnapshotConfig.CHUNK_LENGTH_DEFAULT, 1));
+    private final SnapshotStore snapshots = SnapshotStore.inMemory();
     private final SegmentedLog log;
     /** What the state machine has reported, except while it replayed the log. */
     final List<Throwable> reports = new ArrayList<>();
@@ -136,11 +134,12 @@ final class MemberInMemory<M extends StateMachine> implements ReplicaListener
         machine.onMemoryPlan(1, 0);
         checkVersion(upToVersion);
         replica = new Replica(
-            config, log, hardState, DoubtStore.NONE, message -> false, new HeldMachine(),
+            config, log, hardState, DoubtStore.NONE,
+            snapshots, SnapshotPolicy.BY_HAND,
+            message -> false, new HeldMachine(),
             new ReplicaLimits(
                 ReplicaLimits.APPLY_LIMIT_DEFAULT, ReplicaLimits.PENDING_LIMIT_DEFAULT,
-                Math.max(MAX_LENGTH, machine.maxReplyLength()), FencingToken.MAX_PART, SESSIONS), this)
-            .snapshots(snapshots, SnapshotPolicy.BY_HAND).rejoining();
+                Math.max(MAX_LENGTH, machine.maxReplyLength()), FencingToken.MAX_PART, SESSIONS), this).rejoining();
         replica.start();
         runUntil(() -> Role.LEADER == replica.raft().role());
         return this;

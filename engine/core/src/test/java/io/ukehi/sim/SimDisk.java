@@ -84,6 +84,12 @@ public final class SimDisk implements Storage
         return this;
     }
 
+    /** The bytes that all files together may allocate. */
+    long capacity()
+    {
+        return capacity;
+    }
+
     /** Operations so far that may change something: all but lists, opens and closes. */
     public long operations()
     {

@@ -46,7 +46,8 @@ final class HelperThreads implements AutoCloseable
         flusher.waker(flusherIdle::wake);
         flusherRunner = new AgentRunner(flusherIdle, parts.errors, null, flusher);
         snapshotRunner = new AgentRunner(
-            snapshotsIdle, parts.errors, null, new CompositeAgent(parts.storage.snapshots.worker(), hangs, commands));
+            snapshotsIdle, parts.errors, null,
+            new CompositeAgent(parts.storage.start.snapshots().worker(), hangs, commands));
         new NodeThread(flusherRunner, threadName + "-flusher").start();
         new NodeThread(snapshotRunner, threadName + "-snapshots").start();
     }

@@ -10,7 +10,10 @@ import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.settings.NodeAddress;
 import io.ukehi.raft.Role;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Carries out an operator's changes of the members: turns a request into a configuration, passes it to Raft
@@ -140,8 +143,7 @@ final class MemberChanges
     /** The configuration after a change; null if there is no such member. */
     private Configuration target(final AdminOperation operation, final int targetId, final String member)
     {
-        final Configuration members = null == before ? raft.configuration() : before;
-        final Configuration current = members.settled();
+        final Configuration current = (null == before ? raft.configuration() : before).settled();
         return switch (operation)
         {
             case ADD_MEMBER ->
@@ -154,7 +156,7 @@ final class MemberChanges
                 final NodeAddress added = address(member, current, NOBODY);
                 yield current.plusLearner(added.id(), added.endpoint());
             }
-            case REMOVE_MEMBER -> removed(members, targetId);
+            case REMOVE_MEMBER -> removed(current, targetId);
             case REPLACE_MEMBER -> replaced(current, targetId, member);
             case PROMOTE_MEMBER ->
                 current.isMember(targetId) ? current.plusVoter(targetId, current.endpoint(targetId)) : null;
@@ -162,24 +164,24 @@ final class MemberChanges
         };
     }
 
-    /** If another request has begun to remove the member, this one waits for it. */
-    private static Configuration removed(final Configuration members, final int targetId)
+    /** A repeated request changes nothing, but waits until the earlier one is committed. */
+    private Configuration removed(final Configuration current, final int targetId)
     {
-        final Configuration current = members.settled();
         if (current.isMember(targetId))
         {
             return current.minus(targetId);
         }
-        return members.isMember(targetId) ? current : null;
+        return raft.hasBeenMember(targetId) ? current : null;
     }
 
-    private static Configuration replaced(final Configuration current, final int targetId, final String member)
+    private Configuration replaced(final Configuration current, final int targetId, final String member)
     {
         final NodeAddress added = address(member, current, targetId);
         if (!current.isMember(targetId))
         {
             // The request is a repetition of a completed one.
-            return added.endpoint().equals(current.endpoint(added.id())) ? current : null;
+            final boolean isThere = added.endpoint().equals(current.endpoint(added.id()));
+            return isThere && raft.hasBeenMember(targetId) ? current : null;
         }
         return current.replace(targetId, added.id(), added.endpoint());
     }
@@ -217,22 +219,11 @@ final class MemberChanges
     /** Why a configuration could lose its quorum; null if it would not. */
     private String quorumLoss(final Configuration target)
     {
-        int present = 0;
-        final StringBuilder silent = new StringBuilder();
-        for (final int id : target.voters())
-        {
-            final boolean isNew = !raft.configuration().isVoter(id);
-            if (isNew || id == nodeId || raft.isHeard(id))
-            {
-                present++;
-            }
-            else
-            {
-                silent.append(silent.isEmpty() ? "" : ", ").append(id);
-            }
-        }
-        return present > target.voters().length / 2 ? null : "of the " + target.voters().length +
-            " that would vote, " + silent + " do not answer: remove or replace those first";
+        final int[] silent = Arrays.stream(target.voters())
+            .filter(id -> id != nodeId && raft.configuration().isVoter(id) && !raft.isHeard(id)).toArray();
+        return 2 * silent.length < target.voters().length ? null : named(Arrays.stream(silent)) +
+            (1 == silent.length ? " does" : " do") + " not answer, so the remaining voters would have no majority: " +
+            "start, remove or replace the silent members first";
     }
 
     /** Begins a waiting change as soon as possible. Returns work done. */
@@ -281,13 +272,28 @@ final class MemberChanges
             switch (outcome)
             {
                 case DONE -> end(AdminCode.DONE, "");
-                case NEWCOMER_SILENT -> end(AdminCode.NOT_CAUGHT_UP,
-                    "a new voter of " + inFlight + " was silent, or did not catch up: it stays a learner");
+                case NEWCOMER_SILENT -> end(AdminCode.NOT_CAUGHT_UP, newVoters() + " was silent, or did not catch " +
+                    "up and pass a check: it stays a learner. See whether it runs, and what its log says");
+                case NEWCOMER_LACKS_VERSION -> end(AdminCode.NOT_CAUGHT_UP, newVoters() + " does not know state " +
+                    "machine version " + raft.configuration().rulesVersion() + ", which is in force: it stays a " +
+                    "learner. Start it with the build of the other members");
                 case QUORUM_IN_DOUBT -> end(AdminCode.WOULD_LOSE_QUORUM,
-                    "most voters of " + inFlight + " are DOUBTFUL: remove or replace those first");
+                    "most of " + named(Arrays.stream(inFlight.voters())) +
+                    " are DOUBTFUL or silent: remove or replace those first");
                 case LEADERSHIP_LOST -> end(AdminCode.NOT_LEADER, "");
             }
         }
+    }
+
+    private String newVoters()
+    {
+        return named(Arrays.stream(inFlight.voters()).filter(id -> !before.isVoter(id)));
+    }
+
+    /** A bare id would read as a count. */
+    private static String named(final IntStream ids)
+    {
+        return ids.mapToObj(id -> "member " + id).collect(Collectors.joining(" and "));
     }
 
     /** The node stops. */
@@ -319,7 +325,7 @@ final class MemberChanges
             {
                 final boolean isSelf = id == nodeId;
                 text.append(' ').append(isSelf ? replica.log().durableIndex() : raft.matchIndex(id))
-                    .append(isSelf ? " leads" : raft.isHeard(id) ? " heard" : " silent");
+                    .append(isSelf ? " leads" : raft.hasAnswered(id) ? " heard" : " silent");
             }
             if (Configuration.NO_LOG != members.logId(id))
             {

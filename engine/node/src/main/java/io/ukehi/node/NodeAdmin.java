@@ -14,6 +14,9 @@ import org.agrona.concurrent.NanoClock;
 /**
  * Handles operators' requests from clients and from the embedding program. Only the duty-cycle thread uses it. Such
  * requests are rare, so it may allocate.
+ * <p>
+ * A client repeats its request until it gets an answer. So <b>a request whose aim is reached, or is being pursued, gets
+ * the answer of the first one</b>. Only the client can tell that of a step down, since it means the leader of one term.
  */
 final class NodeAdmin
 {
@@ -122,7 +125,7 @@ final class NodeAdmin
         }
         if (raft.isTransferring())
         {
-            return AdminCode.BUSY;
+            return raft.isTransferringTo(targetId) ? AdminCode.STARTED : AdminCode.BUSY;
         }
         final boolean isBegun = nodeId == targetId ||
             (ANYBODY == targetId ? raft.transferLeadership() : raft.transferLeadership(targetId));

@@ -19,6 +19,7 @@ import io.ukehi.internal.transport.ClientFrontend;
 import io.ukehi.internal.transport.DropCounters;
 import io.ukehi.raft.Role;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.agrona.DirectBuffer;
@@ -51,6 +52,8 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
      */
     private static final long FIRST_LEADER_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(15);
 
+    /** As {@link Checks#verifiedIndex()}, for the thread that closes the node. */
+    final AtomicLong verifiedIndex = new AtomicLong();
     private final String name;
     private final NodeDriver driver;
     private final NodeAeron aeron;
@@ -416,7 +419,8 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
 
     private void stage(final Checks checks)
     {
-        counters.stage(NodeCounters.Kind.CHECKED_INDEX, checks.verifiedIndex());
+        counters.stage(NodeCounters.Kind.CHECKED_INDEX, checks.comparedIndex());
+        verifiedIndex.lazySet(checks.verifiedIndex());
         counters.stage(NodeCounters.Kind.DIFFERENT_INDEX, checks.differentIndex());
         counters.stage(NodeCounters.Kind.UNDECIDED_INDEX, checks.undecidedIndex());
         counters.stage(NodeCounters.Kind.STATE_DIFFERENCE_COUNT, checks.stateDifferenceCount());

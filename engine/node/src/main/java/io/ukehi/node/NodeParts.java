@@ -411,7 +411,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
         agent.execute(replica -> wantedIndex.set(replica.verify()));
         wake();
         final long beganNs = clock.nanoTime();
-        while (counters.get(NodeCounters.Kind.CHECKED_INDEX) < wantedIndex.get() && null == agent.failure() &&
+        while (agent.verifiedIndex.get() < wantedIndex.get() && null == agent.failure() &&
             clock.nanoTime() - beganNs < context.electionTimeoutMaxNs())
         {
             LockSupport.parkNanos(CLOSE_PAUSE_NS);

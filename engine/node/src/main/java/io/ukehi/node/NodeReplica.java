@@ -4,6 +4,7 @@ import io.aeron.logbuffer.Header;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.os.MachineLimits;
 import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.replica.MemberDirectory;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.replica.StageProbe;
 import io.ukehi.internal.timing.Stage;
@@ -37,11 +38,12 @@ final class NodeReplica
         // The logs have a quarter of the descriptors. Clients and TCP ports may need the rest.
         storage.log.warnBeyond(MachineLimits.descriptors() / 4 / context.groups());
         events = new ReplicaEvents(parts, memberId, this);
+        final MemberDirectory directory = storage.start.directory();
         replica = new Replica(
-            storage.raftConfig(), storage.log, storage.directory.hardState(), storage.directory.doubt(),
+            storage.raftConfig(), storage.log, directory.hardState(), directory.doubt(),
+            storage.start.snapshots(), context.parts.snapshotPolicy(),
             new PeerPublisher(storage.peerClusterId(), context.groupId(), memberId, aeron),
             context.stateMachine(), context.parts.replicaLimits().with(context.parts.checkPolicy(parts.clock)), events)
-            .snapshots(storage.snapshots, context.parts.snapshotPolicy())
             .forDecider(context.dataDirectoryName(), !context.settings.isSet(NodeContext.SNAPSHOT_ENTRIES));
         if (null != parts.archive)
         {
@@ -51,7 +53,7 @@ final class NodeReplica
         final ClusterReporter reporter = new ClusterReporter(
             memberId, context.bootstrapTimeoutNs(), raft::clusterIdentity,
             text -> parts.errors.onError(new ClusterException(text)));
-        replica.cluster(storage.directory.cluster(), reporter);
+        replica.cluster(directory.cluster(), reporter);
         if (0 == raft.configurationIndex())
         {
             SettingsCheck.checkReachable(context);

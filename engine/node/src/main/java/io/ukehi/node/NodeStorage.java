@@ -4,26 +4,24 @@ import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.log.AddressFile;
 import io.ukehi.internal.log.DoubtFile;
-import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.log.LogConfig;
+import io.ukehi.internal.log.RecoveryReport;
 import io.ukehi.internal.log.SegmentedLog;
 import io.ukehi.internal.os.Platform;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.replica.AddressOverrides;
 import io.ukehi.internal.replica.MemberDirectory;
+import io.ukehi.internal.replica.MemberStart;
 import io.ukehi.internal.replica.SessionGate;
-import io.ukehi.internal.replica.SnapshotStart;
 import io.ukehi.internal.report.ErrorLog;
 import io.ukehi.internal.settings.NodeAddress;
 import io.ukehi.internal.snapshot.SnapshotConfig;
-import io.ukehi.internal.snapshot.SnapshotException;
 import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.internal.storage.Origin;
 import io.ukehi.internal.storage.Storage;
 import io.ukehi.internal.thread.NodeThread;
-import io.ukehi.log.CorruptionPolicy;
 import io.ukehi.log.WriteMode;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -33,7 +31,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.agrona.CloseHelper;
 import org.agrona.LangUtil;
@@ -47,14 +44,10 @@ final class NodeStorage
     private final ErrorLog errors;
     private Storage storage;
     private Storage snapshotStorage;
-    MemberDirectory directory;
-    private LogConfig logConfig;
+    /** Null until the directory is open. */
+    MemberStart start;
     /** Volatile, for threads of the HTTP endpoint, which answer before the log is open. */
     volatile SegmentedLog log;
-    private long incarnation;
-    SnapshotStore snapshots;
-    private long snapshotIndex;
-    private long recoveredCommitIndex;
 
     NodeStorage(final NodeContext context, final NanoClock clock, final ErrorLog errors)
     {
@@ -76,16 +69,19 @@ final class NodeStorage
     /** Opens log and snapshots. A long log takes minutes, so another thread verifies the snapshot meanwhile. */
     void open()
     {
-        final boolean hasSnapshots = SnapshotStore.isIn(snapshotStorage);
         final AtomicBoolean isRefused = new AtomicBoolean();
-        final CompletableFuture<Optional<SnapshotManifest>> intact = hasSnapshots ?
+        final CompletableFuture<Optional<SnapshotManifest>> intact = SnapshotStore.isIn(snapshotStorage) ?
             CompletableFuture.supplyAsync(
                 () -> SnapshotStore.newestIntact(snapshotStorage, snapshotConfig(), isRefused::get),
                 runnable -> new NodeThread(runnable, context.threadName() + "-snapshots").start()) :
             CompletableFuture.completedFuture(Optional.empty());
         try
         {
-            openLog(hasSnapshots, () -> join(intact).map(SnapshotManifest::index).orElse(0L));
+            start = new MemberStart(storage, snapshotStorage, context.memberId(), logConfig(), snapshotConfig())
+                .verifier(() -> join(intact))
+                .origin(Origin.of(Path.of(context.dataDirectoryName())))
+                .incarnation(context.clusterIncarnation())
+                .open(ThreadLocalRandom.current().nextLong() | 1, clock);
         }
         catch (final Throwable thrown)
         {
@@ -94,7 +90,12 @@ final class NodeStorage
             intact.exceptionally(ignore -> Optional.empty()).join();
             throw thrown;
         }
-        openSnapshots(join(intact).orElse(null));
+        log = start.log();
+        final RecoveryReport found = start.recovery();
+        if (0 != found.doubtfulTo() && DoubtFile.Reason.NEW_DIRECTORY != found.doubtReason())
+        {
+            errors.onError(new DoubtException(context.memberId(), found));
+        }
     }
 
     /** Waits for a part of the start, and throws what that has thrown. */
@@ -111,49 +112,27 @@ final class NodeStorage
         }
     }
 
-    private void openLog(final boolean hasSnapshots, final LongSupplier intactIndex)
+    private LogConfig logConfig()
     {
-        logConfig = new LogConfig()
+        return new LogConfig()
             .segmentLength(context.segmentLength())
             .maxPayloadLength(Math.max(
                 SessionGate.MAX_PAYLOAD_LENGTH, SessionGate.payloadLength(context.maxCommandLength())))
             .durability(context.durability())
             .isMapped(WriteMode.MAPPED == context.writeMode())
             .corruptionPolicy(context.corruptionPolicy())
-            .hasPeers(hasPeers())
+            .hasPeers(context.joining() || context.addresses.size() > 1)
             .errorHandler(errors)
-            .hasSnapshots(hasSnapshots)
-            .snapshotIndex(intactIndex)
             .fsyncPauseNs(context.forcePauseNs())
             .secret(new SecureRandom().nextLong())
-            .bootId(Platform.bootId());
-        directory = MemberDirectory.open(
-            storage, context.clusterId(), context.groupId(), context.memberId(),
-            ThreadLocalRandom.current().nextLong() | 1, logConfig, clock);
-        log = directory.log();
-        directory.cluster().onOrigin(Origin.of(Path.of(context.dataDirectoryName())));
-        incarnation = IdentityFile.incarnation(storage);
-        if (0 != context.clusterIncarnation() && 0 == log.lastIndex() && incarnation != context.clusterIncarnation())
-        {
-            incarnation = context.clusterIncarnation();
-            IdentityFile.incarnation(storage, incarnation);
-        }
-        final DoubtFile doubt = directory.doubt();
-        if (0 != doubt.doubtfulTo() && DoubtFile.Reason.NEW_DIRECTORY != doubt.reason())
-        {
-            errors.onError(new DoubtException(context.memberId(), log.recovery()));
-        }
+            .bootId(Platform.bootId())
+            .mountId(Platform.mountId(Path.of(context.dataDirectoryName())));
     }
 
     /** Whether the open directory has neither an entry nor a snapshot. Call it before the duty cycle starts. */
     boolean isEmpty()
     {
-        return 0 == log.lastIndex() && 0 == snapshotIndex;
-    }
-
-    private boolean hasPeers()
-    {
-        return context.joining() || context.addresses.size() > 1;
+        return 0 == log.lastIndex();
     }
 
     private SnapshotConfig snapshotConfig()
@@ -161,38 +140,6 @@ final class NodeStorage
         return new SnapshotConfig(
             context.clusterId(), context.groupId(), SnapshotConfig.CHUNK_LENGTH_DEFAULT, context.snapshotRetention(),
             context.settings.isSet(NodeContext.SNAPSHOT_RETENTION));
-    }
-
-    /** Opens the snapshots after the log, and makes the log continue the newest one. */
-    private void openSnapshots(final SnapshotManifest intact)
-    {
-        snapshots = SnapshotStore.open(snapshotStorage, snapshotConfig(), intact);
-        snapshots.errorHandler(errors);
-        snapshots.damaged().forEach(name -> errors.onError(
-            new SnapshotException("the snapshot " + name + " was damaged, and set aside")));
-        if (SnapshotStart.hasGap(snapshots, log) && hasPeers() &&
-            CorruptionPolicy.REFUSE_START != context.corruptionPolicy())
-        {
-            giveUpLog();
-        }
-        recoveredCommitIndex = log.recovery().commitIndex();
-        snapshotIndex = SnapshotStart.reconcile(snapshots, log);
-    }
-
-    /**
-     * Gives up a log that does not continue the snapshot. Its entries may have been acknowledged, so the doubt is
-     * recorded first. The other members have them.
-     */
-    private void giveUpLog()
-    {
-        errors.onError(new SnapshotException(SnapshotStart.gapOf(snapshots, log) +
-            ". Member " + context.memberId() + " sets the rest of its log aside, which ends with entry " +
-            log.lastIndex() + ", and does not vote until a leader has sent these entries"));
-        directory.doubt().raise(
-            Math.max(1, log.lastIndex()), directory.hardState().term(), DoubtFile.Reason.DAMAGE);
-        log.abandon();
-        SegmentedLog.setAside(storage);
-        log = SegmentedLog.open(storage, logConfig, clock);
     }
 
     /** Addresses of members that replace those in the log: from an operator or from the settings. */
@@ -209,16 +156,12 @@ final class NodeStorage
      */
     long peerClusterId()
     {
-        return context.clusterId() ^ incarnation;
+        return context.clusterId() ^ start.incarnation();
     }
 
-    /** The members until the log has a configuration. */
+    /** The members until the log or a snapshot has a configuration. */
     private Configuration baseConfiguration()
     {
-        if (snapshotIndex > 0)
-        {
-            return Configuration.decode(snapshots.newest().members());
-        }
         if (context.joining())
         {
             return Configuration.NONE;
@@ -234,14 +177,10 @@ final class NodeStorage
     {
         final RaftConfig config = context.parts.raftConfig();
         config.configuration = baseConfiguration();
-        config.configurationIndex = snapshotIndex;
-        config.logId = directory.logId();
         config.newIdentity = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
-        config.isRecovered = 0 != incarnation;
         config.randomSeed = ThreadLocalRandom.current().nextLong();
         config.runId = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
-        config.initialCommitIndex = Math.max(snapshotIndex, recoveredCommitIndex);
-        return config;
+        return start.recover(config);
     }
 
     /** The log has an entry with the addresses that an operator has set. */
@@ -253,21 +192,6 @@ final class NodeStorage
     /** @param isHealthy whether the node has not failed, so that the log may be written to once more. */
     void close(final boolean isHealthy)
     {
-        CloseHelper.closeAll(errors, () -> closeLog(isHealthy), directory, snapshotStorage, storage);
-    }
-
-    private void closeLog(final boolean isHealthy)
-    {
-        if (null != log)
-        {
-            if (isHealthy)
-            {
-                log.close();
-            }
-            else
-            {
-                log.abandon();
-            }
-        }
+        CloseHelper.closeAll(errors, isHealthy ? log : null, start, snapshotStorage, storage);
     }
 }

@@ -10,12 +10,13 @@ import io.ukehi.internal.log.SegmentedLog;
 import io.ukehi.internal.raft.ClusterListener;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.DifferentStateException;
+import io.ukehi.internal.raft.ReconfigurationOutcome;
 import io.ukehi.internal.replica.MemberDirectory;
+import io.ukehi.internal.replica.MemberStart;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.replica.ReplicaLimits;
 import io.ukehi.internal.replica.ReplicaListener;
 import io.ukehi.internal.replica.SnapshotPolicy;
-import io.ukehi.internal.replica.SnapshotStart;
 import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.internal.statemachine.EntryHeader;
@@ -73,6 +74,8 @@ abstract class ThreeMembers
         Replica replica;
         RuntimeException failure;
         boolean hasTakenPart;
+        /** Of the last change of the members that this one has led. */
+        ReconfigurationOutcome lastOutcome;
         /** Whether all messages to the member are lost. */
         boolean isDeaf;
         /** The member gets its messages only at multiples of this time. */
@@ -98,18 +101,13 @@ abstract class ThreeMembers
             failure = null;
             hasTakenPart = false;
             warnings.clear();
-            final MemberDirectory directory = MemberDirectory.open(disk, 0, 0, id, id, new LogConfig()
-                .segmentLength(65536).maxPayloadLength(256).durability(Durability.EVERY), () -> nowNs);
-            log = directory.log();
-            store = SnapshotStore.open(disk, new SnapshotConfig(0, 0, 512, 1));
-            final long snapshotIndex = SnapshotStart.reconcile(store, log);
-            final RaftConfig config =
-                new RaftConfig(id, IDS).committedTo(Math.max(snapshotIndex, log.recovery().commitIndex()));
-            if (snapshotIndex > 0)
-            {
-                config.configuration(Configuration.decode(store.newest().members()), snapshotIndex);
-            }
-            config.logId = directory.logId();
+            final MemberStart start = new MemberStart(disk, disk, id, new LogConfig().segmentLength(65536)
+                .maxPayloadLength(256).durability(Durability.EVERY), new SnapshotConfig(0, 0, 512, 1))
+                .open(id, () -> nowNs);
+            final MemberDirectory directory = start.directory();
+            log = start.log();
+            store = start.snapshots();
+            final RaftConfig config = start.recover(new RaftConfig(id, IDS));
             config.runId = ++runCount;
             config.newIdentity = 7;
             config.introductionIntervalNs = 50 * MS;
@@ -119,9 +117,9 @@ abstract class ThreeMembers
             config.maxInflightMessages = 4;
             final CheckPolicy policy =
                 new CheckPolicy(intervalNs, EntryRange.parse(accept), SkippedCall.parse(skip), () -> workNs);
-            replica = new Replica(config, log, directory.hardState(), directory.doubt(),
+            replica = new Replica(config, log, directory.hardState(), directory.doubt(), store, snapshots,
                 new PeerPublisher(0, 0, id, this), machine, new ReplicaLimits(64).with(policy), this)
-                .snapshots(store, snapshots).cluster(directory.cluster(), ClusterListener.NOBODY);
+                .cluster(directory.cluster(), ClusterListener.NOBODY);
             adapter = new PeerAdapter(0, 0, id, IDS, replica.raft(), new DropCounters())
                 .introductions(replica.raft()::onIntroduction);
             replica.start();
@@ -220,6 +218,12 @@ abstract class ThreeMembers
             }
             final Member to = all.get(Math.abs(toId) - 1);
             return null == to.replica || to.isDeaf || to.inbox.add(message);
+        }
+
+        @Override
+        public void onReconfigured(final Configuration target, final ReconfigurationOutcome outcome)
+        {
+            lastOutcome = outcome;
         }
 
         @Override

@@ -100,6 +100,9 @@ class MembersCommandTest
             {
                 Thread.onSpinWait();
             }
+            assertEquals(0, run("members", "remove", "1"), printed);
+            assertEquals(1, run("members", "replace", "7", address(2)), printed);
+            assertTrue(printed.contains("there is no member 7"), printed);
         }
     }
 }

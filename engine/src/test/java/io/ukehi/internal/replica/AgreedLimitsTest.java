@@ -8,6 +8,7 @@ import io.ukehi.internal.raft.DoubtStore;
 import io.ukehi.internal.raft.InMemoryHardState;
 import io.ukehi.internal.raft.InMemoryLog;
 import io.ukehi.internal.raft.RecordingSender;
+import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.kv.KvStateMachine;
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +23,9 @@ class AgreedLimitsTest
         config.newIdentity = 7;
         final SessionLimits sessions = new SessionLimits(1, SECOND_NS, 1, 1024, 1024, 0, 3000);
         final Replica replica = new Replica(
-            config, new InMemoryLog(), new InMemoryHardState(), DoubtStore.NONE, new RecordingSender(1),
+            config, new InMemoryLog(), new InMemoryHardState(), DoubtStore.NONE,
+            SnapshotStore.inMemory(), SnapshotPolicy.BY_HAND,
+            new RecordingSender(1),
             new KvStateMachine(), new ReplicaLimits(1, 1, 1024, FencingToken.MAX_PART, sessions, 1024, 1024, 20),
             new IgnoringListener() {});
         replica.start();

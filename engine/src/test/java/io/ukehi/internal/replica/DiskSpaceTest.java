@@ -95,9 +95,10 @@ class DiskSpaceTest
             final HardStateFile hardState = HardStateFile.open(disk);
             log = openLog(disk);
             store = openStore(disk);
-            replica = new Replica(new RaftConfig(1, 1), log, hardState, DoubtStore.NONE, sender,
-                new Filler(new UnsafeBuffer(new byte[400])), new ReplicaLimits(1024), new ReplicaHarness.Told())
-                .snapshots(store, new SnapshotPolicy(0, 0, 0, 0, tailAndLag, tailAndLag, 512).adaptive(SEGMENT, STATE));
+            replica = new Replica(new RaftConfig(1, 1), log, hardState, DoubtStore.NONE,
+                store, new SnapshotPolicy(0, 0, 0, 0, tailAndLag, tailAndLag, 512).adaptive(SEGMENT, STATE),
+                sender,
+                new Filler(new UnsafeBuffer(new byte[400])), new ReplicaLimits(1024), new ReplicaHarness.Told());
             raft = replica.raft();
             exchange = replica.snapshots.exchange;
             replica.start();

@@ -10,6 +10,7 @@ import io.ukehi.internal.raft.InMemoryHardState;
 import io.ukehi.internal.raft.InMemoryLog;
 import io.ukehi.internal.raft.PeerMessage;
 import io.ukehi.internal.raft.RecordingSender;
+import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.internal.statemachine.EntryHeader;
 import io.ukehi.kv.KvCodec;
 import io.ukehi.kv.KvReplyDecoder;
@@ -57,6 +58,7 @@ class LockOverLeadersTest
             this.replica = new Replica(
                 new RaftConfig(id, 1, 2, 3), new InMemoryLog(),
                 new InMemoryHardState(), DoubtStore.NONE,
+                SnapshotStore.inMemory(), SnapshotPolicy.BY_HAND,
                 new RecordingSender(id, message -> members.get(message.to() - 1).inbox.add(message)),
                 new KvStateMachine(), new ReplicaLimits(100, 100, 1_000, 0xFFFF_FFFFL, SessionLimits.DEFAULT), this);
             replica.start();

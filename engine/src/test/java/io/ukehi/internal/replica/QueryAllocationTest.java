@@ -10,6 +10,7 @@ import io.ukehi.internal.raft.DoubtStore;
 import io.ukehi.internal.raft.InMemoryHardState;
 import io.ukehi.internal.raft.InMemoryLog;
 import io.ukehi.internal.raft.RecordingSender;
+import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.kv.KvCodec;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.raft.Role;
@@ -55,7 +56,9 @@ class QueryAllocationTest
         config.isReadLease = true;
         final Replica replica = new Replica(
             config, new InMemoryLog(), new InMemoryHardState(),
-            DoubtStore.NONE, new RecordingSender(1), store, new ReplicaLimits(1024), new Counter());
+            DoubtStore.NONE,
+            SnapshotStore.inMemory(), SnapshotPolicy.BY_HAND,
+            new RecordingSender(1), store, new ReplicaLimits(1024), new Counter());
         replica.start();
         while (Role.LEADER != replica.raft().role() || 0 == replica.appliedIndex())
         {

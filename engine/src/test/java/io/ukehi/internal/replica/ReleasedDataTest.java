@@ -23,7 +23,6 @@ import io.ukehi.internal.inspect.WalReader;
 import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.SegmentedLog;
-import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.RecordingSender;
 import io.ukehi.internal.security.Pki;
 import io.ukehi.internal.snapshot.SnapshotConfig;
@@ -110,33 +109,26 @@ class ReleasedDataTest extends ReleasedData
         try (FileStorage storage = FileStorage.open(data);
             FileStorage snapshotStorage = FileStorage.open(data.resolve(MemberDirectory.SNAPSHOT_DIRECTORY)))
         {
-            try (MemberDirectory member = MemberDirectory.open(
-                    storage, owner.clusterId(), owner.groupId(), owner.memberId(), owner.logId() + 1,
-                    new LogConfig().segmentLength(SEGMENT_LENGTH).maxPayloadLength(MAX_PAYLOAD_LENGTH)
-                        .hasPeers(false).hasSnapshots(true), SystemNanoClock.INSTANCE);
-                SegmentedLog log = member.log())
+            try (MemberStart start = new MemberStart(storage, snapshotStorage, owner.memberId(),
+                    new LogConfig().segmentLength(SEGMENT_LENGTH).maxPayloadLength(MAX_PAYLOAD_LENGTH).hasPeers(false),
+                    new SnapshotConfig(owner.clusterId(), owner.groupId(), SnapshotConfig.CHUNK_LENGTH_DEFAULT,
+                    SnapshotConfig.RETENTION_DEFAULT)).open(owner.logId() + 1, SystemNanoClock.INSTANCE);
+                SegmentedLog log = start.log())
             {
+                final MemberDirectory member = start.directory();
                 assertEquals(owner.logId(), member.logId());
                 assertNull(log.recovery().fault());
                 assertTrue(log.recovery().isClosedClean());
                 assertEquals(0, member.doubt().doubtfulTo());
-                final SnapshotStore snapshots = SnapshotStore.open(snapshotStorage, new SnapshotConfig(
-                    owner.clusterId(), owner.groupId(), SnapshotConfig.CHUNK_LENGTH_DEFAULT,
-                    SnapshotConfig.RETENTION_DEFAULT));
+                final SnapshotStore snapshots = start.snapshots();
                 assertTrue(snapshots.damaged().isEmpty());
-                final long snapshotIndex = SnapshotStart.reconcile(snapshots, log);
-                assertTrue(snapshotIndex > 0 || name.startsWith("groups"), "only the groups have no snapshot");
-                final RaftConfig config = new RaftConfig(owner.memberId(), owner.memberId());
-                if (snapshotIndex > 0)
-                {
-                    config.configuration(Configuration.decode(snapshots.newest().members()), snapshotIndex);
-                }
+                assertTrue(snapshots.count() > 0 || name.startsWith("groups"), "only the groups have no snapshot");
                 final Replica replica = new Replica(
-                    config.committedTo(Math.max(snapshotIndex, log.recovery().commitIndex())),
+                    start.recover(new RaftConfig(owner.memberId(), owner.memberId())),
                     log, member.hardState(), member.doubt(),
+                    snapshots, new SnapshotPolicy(1_000_000, 0, 0, 0, 40, 200, 2000),
                     new RecordingSender(owner.memberId()), machine,
-                    new ReplicaLimits(Math.max(1024, machine.maxReplyLength())), listener)
-                    .snapshots(snapshots, new SnapshotPolicy(1_000_000, 0, 0, 0, 40, 200, 2000));
+                    new ReplicaLimits(Math.max(1024, machine.maxReplyLength())), listener);
                 replica.start();
                 while (replica.isRecovering())
                 {

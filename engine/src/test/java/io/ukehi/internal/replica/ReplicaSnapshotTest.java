@@ -85,8 +85,10 @@ class ReplicaSnapshotTest
             final byte[] members = store.newest().members();
             config.configuration(Configuration.decode(new UnsafeBuffer(members), 0, members.length), snapshotIndex);
         }
-        replica = new Replica(config, wal, hardState, DoubtStore.NONE, new RecordingSender(1),
-            machine, new ReplicaLimits(1024), new Listener()).snapshots(store, policy);
+        replica = new Replica(config, wal, hardState, DoubtStore.NONE,
+            store, policy,
+            new RecordingSender(1),
+            machine, new ReplicaLimits(1024), new Listener());
         replica.start();
     }
 

@@ -9,6 +9,8 @@ import io.ukehi.internal.raft.RecordingSender;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.replica.ReplicaLimits;
 import io.ukehi.internal.replica.SessionLimits;
+import io.ukehi.internal.replica.SnapshotPolicy;
+import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.internal.transport.ClientFrontend;
 import io.ukehi.internal.transport.ClientFrontendConfig;
 import io.ukehi.internal.transport.DropCounters;
@@ -57,7 +59,9 @@ class ClientRepliesTest
         final ReplicaLimits limits = new ReplicaLimits(1000, 1000, 1000, FencingToken.MAX_PART,
             new SessionLimits(100, TIMEOUT_MS * MS, 100, 100_000, 100_000, 0, 1_000_000),
             ReplicaLimits.READ_QUEUE_LENGTH_DEFAULT, 1000);
-        replica = new Replica(config, log, hardState, DoubtStore.NONE, new RecordingSender(1),
+        replica = new Replica(config, log, hardState, DoubtStore.NONE,
+            SnapshotStore.inMemory(), SnapshotPolicy.BY_HAND,
+            new RecordingSender(1),
             (header, buffer, offset, length, reply) -> {}, limits, new ClientReplies(this::tell)
             {
                 @Override

@@ -5,6 +5,7 @@ import io.ukehi.internal.table.MemoryRule;
 import io.ukehi.internal.table.SnapshotWalk;
 import io.ukehi.statemachine.Callback;
 import io.ukehi.statemachine.CommandHeader;
+import io.ukehi.statemachine.ForwardingStateMachine;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.Services;
 import io.ukehi.statemachine.SessionEnd;
@@ -84,6 +85,14 @@ public abstract class TableMachine implements StateMachine
     private long limit = Long.MAX_VALUE;
     /** Whether a change is being committed or undone. An exception at that moment leaves a part of it. */
     private boolean isEnding;
+    /**
+     * Whether a callback has begun and has not returned, and is the only one that the engine's call has led to.
+     * Otherwise an exception comes from a wrapper, or leaves the changes of an earlier callback.
+     */
+    private boolean isUndoable;
+    /** The last entry for which a callback with a header has begun, and the last one for which a command has. */
+    private long calledIndex;
+    private long commandIndex;
 
     /** Creates a machine that may use the direct memory of this process, or its share if there are several groups. */
     protected TableMachine()
@@ -223,6 +232,7 @@ public abstract class TableMachine implements StateMachine
      * Whether a {@link RuntimeException} fails only its command or event, in place of stopping the node. The machine
      * then undoes all changes of the callback. The caller learns that the command has failed, and the error handler
      * gets the stack trace. A failed event does not come again. An {@link Error} still stops the node.
+     * So does an exception of a {@link ForwardingStateMachine wrapper}, which this machine cannot undo.
      * <p>
      * A majority records each failure in the log, so it stays failed in every replay, also with a corrected build.
      * Later commands wait for that, for about two commits. So use a {@link RefusedException} for expected cases.
@@ -271,6 +281,9 @@ public abstract class TableMachine implements StateMachine
     public final void onCommand(
         final CommandHeader header, final DirectBuffer buffer, final int offset, final int length, final Reply reply)
     {
+        enter(header.index() != calledIndex);
+        calledIndex = header.index();
+        commandIndex = header.index();
         isFillStep = false;
         fills.beginIfDue(header);
         final long sizeBefore = sizeWithoutSessions();
@@ -294,6 +307,20 @@ public abstract class TableMachine implements StateMachine
             reply.length(0);
             onRefused(refusal, header, buffer, offset, length, reply);
         }
+        isUndoable = false;
+    }
+
+    /** An open change belongs to an earlier callback, whose exception a wrapper has caught. */
+    private void enter(final boolean isAlone)
+    {
+        isUndoable = isAlone && !tables.isChanging();
+    }
+
+    /** An entry may have several events. But if it has had a command, a wrapper has added one of the two. */
+    private void enterEvent(final CommandHeader header)
+    {
+        enter(header.index() != commandIndex);
+        calledIndex = header.index();
     }
 
     /** A session begins even in a full state, so its end must leave no room for rows. */
@@ -333,10 +360,11 @@ public abstract class TableMachine implements StateMachine
     @Override
     public final boolean undoCallback()
     {
-        if (isEnding || !failsAlone())
+        if (!isUndoable || isEnding || !failsAlone())
         {
             return false;
         }
+        isUndoable = false;
         if (tables.isChanging())
         {
             tables.rollBack();
@@ -370,6 +398,7 @@ public abstract class TableMachine implements StateMachine
     @Override
     public final void onTimer(final CommandHeader header, final long timerId)
     {
+        enterEvent(header);
         fills.beginIfDue(header);
         onEvent(Event.TIMER, timerId, header.clusterTimeNs(), header, null);
     }
@@ -377,6 +406,7 @@ public abstract class TableMachine implements StateMachine
     @Override
     public final void onSessionOpened(final long sessionId, final long clusterTimeNs)
     {
+        enter(true);
         onEvent(Event.SESSION_OPENED, sessionId, clusterTimeNs, null, null);
     }
 
@@ -390,12 +420,14 @@ public abstract class TableMachine implements StateMachine
     @Override
     public final void onSessionClosed(final long sessionId, final long clusterTimeNs, final SessionEnd reason)
     {
+        enter(true);
         onEvent(Event.SESSION_CLOSED, sessionId, clusterTimeNs, null, reason);
     }
 
     @Override
     public final void onNewTerm(final CommandHeader header)
     {
+        enterEvent(header);
         fills.beginIfDue(header);
         onEvent(Event.NEW_TERM, header.term(), header.clusterTimeNs(), header, null);
     }
@@ -404,8 +436,10 @@ public abstract class TableMachine implements StateMachine
     @Override
     public final void onRulesVersionRaised(final CommandHeader header)
     {
+        enterEvent(header);
         isFillStep = false;
         fills.beginIfDue(header);
+        isUndoable = false;
     }
 
     private void onEvent(
@@ -423,6 +457,7 @@ public abstract class TableMachine implements StateMachine
         {
             reports.onEvent(refusal, event, id, timeNs);
         }
+        isUndoable = false;
     }
 
     /** Notes what the engine has done already, so that no refusal undoes it. */

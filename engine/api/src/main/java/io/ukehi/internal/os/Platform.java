@@ -71,6 +71,29 @@ public final class Platform
     }
 
     /**
+     * A number that changes when a directory's file system is mounted again; 0 if that is unknown. A file system that
+     * has shut down after an error has lost its unsynced writes, as in a crash of the machine.
+     * <p>
+     * Linux makes a new directory in sysfs each time that it reads such a file system from its device. The id of the
+     * mount itself would not do, because each start of a container makes a new one.
+     */
+    public static long mountId(final Path directory)
+    {
+        try
+        {
+            final long device = (Long)Files.getAttribute(directory, "unix:dev");
+            final long major = device >>> 8 & 0xFFF | device >>> 32 & 0xFFFF_F000L;
+            final long minor = device & 0xFF | device >>> 12 & 0xFFFF_FF00L;
+            final Path name = Files.readSymbolicLink(Path.of("/sys/dev/block", major + ":" + minor)).getFileName();
+            return (Long)Files.getAttribute(Path.of("/sys/fs", fileSystemOf(directory), name.toString()), "unix:ino");
+        }
+        catch (final IOException | UnsupportedOperationException ignore)
+        {
+            return 0;
+        }
+    }
+
+    /**
      * Says what a member cannot promise here, each as a warning for its operator.
      *
      * @param directory the data directory, or one above it that exists.

@@ -19,6 +19,11 @@ public final class ArchiveLink
     public volatile long lagNs;
     /** The member's newest snapshot; null if it has none. */
     public volatile SnapshotManifest snapshot;
+    /**
+     * The member's build has only shown that it can apply the entries after this one. A restore with that build may
+     * need a snapshot that contains it.
+     */
+    public volatile long provenFromIndex;
     /** The {@link #end}, if the member's log cannot lead to it. */
     public volatile ArchiveFile contradicted;
 

@@ -383,8 +383,13 @@ public final class Archiver implements AutoCloseable
     private boolean isSnapshotDue()
     {
         final SnapshotManifest own = link.snapshot;
-
-        return !isStandingBy && !isCutOff && null != own && own.index() > newestSnapshot.last() &&
+        if (isStandingBy || isCutOff || null == own || own.index() <= newestSnapshot.last())
+        {
+            return false;
+        }
+        final long provenFromIndex = link.provenFromIndex;
+        final boolean isNeededByBuild = newestSnapshot.last() < provenFromIndex && provenFromIndex <= own.index();
+        return isNeededByBuild ||
             policy.isSnapshotDue(own.clusterTimeNs() - newestSnapshot.timeNs(), logLength, own.contentLength());
     }
 

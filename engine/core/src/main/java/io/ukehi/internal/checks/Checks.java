@@ -26,6 +26,7 @@ import org.agrona.DirectBuffer;
  *   A snapshot waits for the next result, so the earlier build can always start again.</li>
  *   <li>The state decides. Other replies are only reported ({@link Comparison}).</li>
  *   <li>A call that has failed stays failed ({@link Failures}).</li>
+ *   <li>A new member votes only when it has passed a check ({@link Newcomers}).</li>
  * </ol>
  * Entries after the last result are not protected yet. Nothing is appended or sent before all members can read it.
  * <p>
@@ -44,10 +45,12 @@ public final class Checks implements EntryWatcher
     private final Comparison comparison;
     private final Failures failures;
     private final Recorder recorder;
+    private final Newcomers newcomers;
     private final Digests result = new Digests();
 
     private long nowNs;
     private boolean isReplaying = true;
+    private boolean isShortOfSpace;
     /** The first commit index that this member has heard from a leader; 0 before that. */
     private long catchUpIndex;
     /** A commit index of the leader that this member's log has reached, and the next one that it must reach. */
@@ -77,9 +80,11 @@ public final class Checks implements EntryWatcher
         comparison = new Comparison(memberId, raft, policy, digester, trail, reports.own.digests, listener);
         failures = new Failures(memberId, raft, log, applier, policy, reports, comparison, listener);
         recorder = new Recorder(raft, policy, reports, digester, applier.failedCalls());
+        newcomers = new Newcomers(raft, log, reports, comparison);
         applier.failedCalls().follow(raft.findings(), policy.skipped());
         applier.watchBy(this);
         raft.checkMessages(this::onMessage);
+        raft.newcomers(newcomers);
     }
 
     /** The state machine has started. */
@@ -110,7 +115,7 @@ public final class Checks implements EntryWatcher
         }
     }
 
-    public void onCycle(final long newNowNs, final boolean isInReplay)
+    public void onCycle(final long newNowNs, final boolean isInReplay, final boolean isDiskShort)
     {
         if (isReplaying && !isInReplay)
         {
@@ -118,7 +123,9 @@ public final class Checks implements EntryWatcher
             digester.hasDigest();
         }
         nowNs = newNowNs;
+        newcomers.nowNs = newNowNs;
         isReplaying = isInReplay;
+        isShortOfSpace = isDiskShort;
     }
 
     private void onMessage(final Message message)
@@ -199,7 +206,10 @@ public final class Checks implements EntryWatcher
         lastCommitIndex = commitIndex;
         catchUpIndex = 0 == catchUpIndex ? leaderIndex : catchUpIndex;
         // A member with a full disk gets further entries only after a snapshot.
-        if (commitIndex >= leaderIndex || !areAgreed() || nowNs - advancedNs > raft.longestTimeoutNs())
+        final boolean isStuck = nowNs - advancedNs > raft.longestTimeoutNs();
+        // Without checks no result will come, and only applied entries can leave a disk that is filling up.
+        final boolean cannotWait = isShortOfSpace && !policy.isOn();
+        if (commitIndex >= leaderIndex || !areAgreed() || isStuck || cannotWait)
         {
             reachedIndex = commitIndex;
         }
@@ -269,13 +279,13 @@ public final class Checks implements EntryWatcher
     }
 
     /**
-     * Asks the leader to check the present state soon.
+     * Asks the leader to check the present state soon. Without a digest, that records only that it was applied.
      *
      * @return the {@link #verifiedIndex()} that covers it; 0 if no check can.
      */
     public long verify()
     {
-        final long index = !areAgreed() || !digester.hasDigest() ? 0 :
+        final long index = !areAgreed() || !policy.isOn() ? 0 :
             Math.max(applier.failedCalls().changedIndex(), isUnconfirmed() ? comparison.acceptedIndex + 1 : 0);
         if (index > comparison.settledIndex)
         {
@@ -284,10 +294,22 @@ public final class Checks implements EntryWatcher
         return index;
     }
 
+    /** As {@link #verify()}, for a snapshot. Without a digest, members compare their snapshots instead of waiting. */
+    public long verifyForSnapshot()
+    {
+        return digester.hasDigest() || isUnconfirmed() ? verify() : 0;
+    }
+
     /** The last check at which this member had the recorded state; 0 if there was none since its start. */
     public long verifiedIndex()
     {
         return comparison.verifiedIndex;
+    }
+
+    /** As {@link #verifiedIndex()}, for operators. It is 0 without a digest, because no states were compared then. */
+    public long comparedIndex()
+    {
+        return digester.hasHadDigest() ? comparison.verifiedIndex : 0;
     }
 
     /** As {@link #verifiedIndex()}, but only a committed result counts, which no later leader can replace. */

@@ -239,7 +239,8 @@ final class Comparison
             throw stop(text + ofClients(entries.from()), entries.from(), null);
         }
         difference = null;
-        listener.onStatesDiffer(text + ". " + CAUSES + (verifiedIndex >= entries.to() ?
+        final boolean isOfMajority = verifiedIndex >= entries.to() && !policy.accepted().contains(entries.to());
+        listener.onStatesDiffer(text + ". " + CAUSES + (isOfMajority ?
             ". A majority has the state of member " + memberId + ", so the other member stops" :
             ". No majority is known to have one state. Until one has, members answer only stale queries and finish " +
             "no snapshot unasked. Start all members with the same, deterministic build"));

@@ -15,6 +15,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * A check is due after a short pause in the commands, after the interval if there is no pause, and at once if a member
  * waits for one. Members keep only their last digests, so the leader waits for a check's result before it appends the
  * next one. If none comes, it waits twice as long for each further check, so that slow members get their say.
+ * <p>
+ * A state machine without a digest gets checks too. Their blank results record that a majority has applied the entries,
+ * so that no later build lets one of these fail, and no operator passes over it.
  */
 final class Recorder
 {
@@ -140,11 +143,6 @@ final class Recorder
 
     private int appendCheck(final long nowNs)
     {
-        if (!isWanted() && !digester.hasDigest())
-        {
-            coveredIndex = changedIndex;
-            return 0;
-        }
         final long index = append(EntryType.CHECK, payload, 0, nowNs);
         if (index < 0)
         {

@@ -83,7 +83,7 @@ public final class ReplayChecks implements EntryWatcher
             cause);
     }
 
-    /** Whether the state machine has a digest, without which the log has no checks. */
+    /** Whether the state machine has a digest, without which the results in the log are blank. */
     public boolean hasDigest()
     {
         return digester.hasDigest();

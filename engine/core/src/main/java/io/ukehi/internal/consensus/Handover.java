@@ -43,6 +43,11 @@ final class Handover
         return NO_TARGET != target;
     }
 
+    boolean isInFlightTo(final int id)
+    {
+        return isInFlight() && id == target;
+    }
+
     /** Whether this leader has asked a peer to stand in this term. That request may still arrive at any time. */
     boolean hasAsked()
     {

@@ -160,7 +160,8 @@ final class Leadership implements LeaderRole
                 {
                     replicators.tellCommitIndexSoon();
                 }
-                return 1;
+                // Under load every cycle may commit something, and a change of the members must still go on.
+                return 1 + changes.doWork() + plan.doWork();
             }
             CoverageMark.OLD_TERM_NOT_COMMITTED.hit();
         }

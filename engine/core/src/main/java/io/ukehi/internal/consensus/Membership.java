@@ -4,6 +4,7 @@ import io.ukehi.internal.assertion.CoverageMark;
 import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.raft.Configuration;
 import java.util.Arrays;
+import org.agrona.collections.IntHashSet;
 
 /**
  * Tracks the configuration in force, and computes its majorities. A configuration is in force while its entry is in the
@@ -29,6 +30,8 @@ final class Membership
     private int count;
     private Configuration current;
     private int[] peers;
+    /** The members of all configurations that this run has had in force. */
+    private final IntHashSet everMembers = new IntHashSet();
     private final long logId;
     private boolean isVoter;
     private boolean isReplaced;
@@ -125,6 +128,7 @@ final class Membership
         oldVoterMask = 0;
         for (final int id : members)
         {
+            everMembers.add(id);
             if (id != nodeId)
             {
                 voterMask |= maskOf(current.voters(), id) << position;
@@ -138,6 +142,11 @@ final class Membership
     private static long maskOf(final int[] set, final int id)
     {
         return Arrays.binarySearch(set, id) >= 0 ? 1 : 0;
+    }
+
+    boolean hasBeenMember(final int id)
+    {
+        return everMembers.contains(id);
     }
 
     /** The configuration in force. */

@@ -14,6 +14,7 @@ import io.ukehi.internal.raft.Findings;
 import io.ukehi.internal.raft.HardStateStore;
 import io.ukehi.internal.raft.Introduction;
 import io.ukehi.internal.raft.Message;
+import io.ukehi.internal.raft.NewcomerCheck;
 import io.ukehi.internal.raft.PeerHandler;
 import io.ukehi.internal.raft.PeerSender;
 import io.ukehi.internal.raft.RaftEvents;
@@ -316,6 +317,12 @@ public final class Raft implements PeerHandler
     public boolean isTransferring()
     {
         return state.isLeader() && leadership.handover.isInFlight();
+    }
+
+    /** Whether a transfer of leadership to a member is in progress. */
+    public boolean isTransferringTo(final int id)
+    {
+        return state.isLeader() && leadership.handover.isInFlightTo(id);
     }
 
     /** Gives up leadership without a named successor. False if this node does not lead. */
@@ -637,6 +644,12 @@ public final class Raft implements PeerHandler
         checks = receiver;
     }
 
+    /** Sets what decides whether a member that has the log may vote. Before any other call. */
+    public void newcomers(final NewcomerCheck check)
+    {
+        leadership.plan.check = check;
+    }
+
     /** A message for the caller to complete and {@link #send}. There is one at a time. */
     public Message message(final Message.Type type, final int toId)
     {
@@ -703,6 +716,21 @@ public final class Raft implements PeerHandler
     {
         final Replicator replicator = state.isLeader() ? leadership.replicators.of(peerId) : null;
         return null != replicator && replicator.silentNs() <= state.longestTimeoutNs();
+    }
+
+    /** As {@link #isHeard}, but false for a peer that this leader has had no time to hear yet. */
+    public boolean hasAnswered(final int peerId)
+    {
+        return isHeard(peerId) && leadership.replicators.of(peerId).hasAnswered();
+    }
+
+    /**
+     * Whether an id is known to have been a member: by a configuration that this run has seen, or because the
+     * directory remembers a run of it.
+     */
+    public boolean hasBeenMember(final int id)
+    {
+        return state.membership.hasBeenMember(id) || id > 0 && 0 != state.memory.runIdOf(id);
     }
 
     /** How many voters the cluster can lose now. The object is reused. */
@@ -784,6 +812,15 @@ public final class Raft implements PeerHandler
     public long neededFrom(final long least, final long leastIfAnswering)
     {
         return state.isLeader() ? leadership.replicators.neededFrom(least, leastIfAnswering) : Long.MAX_VALUE;
+    }
+
+    /**
+     * First entry that is needed by peers which have got a snapshot, and come closer since; {@link Long#MAX_VALUE} if
+     * there is none. Without it they would need the next snapshot, and after that one the next.
+     */
+    public long neededAfterSnapshotsFrom()
+    {
+        return state.isLeader() ? leadership.replicators.neededAfterSnapshotsFrom() : Long.MAX_VALUE;
     }
 
     /** Sets the bytes a second for sending a snapshot to a peer. The settings remain the upper limit. */

@@ -3,6 +3,7 @@ package io.ukehi.internal.consensus;
 import io.ukehi.internal.assertion.CoverageMark;
 import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.raft.NewcomerCheck;
 import io.ukehi.internal.raft.ReconfigurationOutcome;
 import io.ukehi.internal.raft.Refusal;
 import java.util.Arrays;
@@ -13,7 +14,8 @@ import java.util.Arrays;
  * node that never answers blocks nothing; it stays a learner, and the change is given up.
  * <p>
  * New voters catch up in rounds. A round has all entries that were in the log at its beginning. When a new voter
- * completes a round in less than the shortest election timeout, it is close enough to vote.
+ * completes a round in less than the shortest election timeout, it is close enough to vote. It must then pass the
+ * {@link NewcomerCheck}.
  * <p>
  * A change ends when its leader steps down. The same request to the next leader continues it.
  */
@@ -30,16 +32,19 @@ final class Reconfiguration
      */
     private static final int STALL = 40;
 
+    NewcomerCheck check = NewcomerCheck.NONE;
     private final RaftState state;
     private final Replicators replicators;
     private final ConfigurationChange changes;
     private Configuration target;
     private boolean isFinalStep;
+    /** The end of the log when the change began. */
+    private long begunIndex;
     private int[] newcomers = {};
     private long[] roundEnd = {};
     private long[] roundBeganNs = {};
     private int[] rounds = {};
-    /** Accepted entries and bytes of snapshots of each new voter. Any change is progress. */
+    /** What each new voter has got, or later what it has applied. Any change is progress. */
     private long[] gotten = {};
     private long[] progressNs = {};
     /** Time until which a majority of the target may be in doubt. */
@@ -88,6 +93,7 @@ final class Reconfiguration
         {
             target = wanted;
             isFinalStep = false;
+            begunIndex = state.log.lastIndex();
             await(current);
         }
         return index;
@@ -143,7 +149,7 @@ final class Reconfiguration
         }
         for (int i = 0; i < newcomers.length; i++)
         {
-            if (0 != roundEnd[i] && !hasCaughtUp(i))
+            if (!mayVote(i))
             {
                 return 0;
             }
@@ -171,28 +177,30 @@ final class Reconfiguration
         return false;
     }
 
-    private boolean hasCaughtUp(final int i)
+    /** Ends the change if the new voter will not get there. */
+    private boolean mayVote(final int i)
     {
-        final Replicator replicator = replicators.of(newcomers[i]);
-        Invariant.check(null != replicator, "a newcomer is a peer", newcomers[i]);
-        final long match = replicator.matchIndex();
+        final int id = newcomers[i];
+        final Replicator replicator = replicators.of(id);
+        Invariant.check(null != replicator, "a newcomer is a peer", id);
+        final Peer peer = state.peers.of(id);
+        if (state.peers.isAsIntroduced(peer, state.nowNs()) &&
+            peer.rulesVersion < state.membership.current().rulesVersion())
+        {
+            end(ReconfigurationOutcome.NEWCOMER_LACKS_VERSION);
+            return false;
+        }
+        if (hasLog(i, replicator) && check.hasPassed(id, begunIndex))
+        {
+            return true;
+        }
         // A new member is in doubt, and acknowledges nothing before it has caught up.
-        final long got = match + replicator.probeIndex + replicator.snapshot.sentBytes;
+        final long got = 0 == roundEnd[i] ? check.progressOf(id) :
+            replicator.matchIndex() + replicator.probeIndex + replicator.snapshot.sentBytes;
         if (got != gotten[i])
         {
             gotten[i] = got;
             progressNs[i] = state.nowNs();
-        }
-        if (match >= roundEnd[i])
-        {
-            final long roundTripNs = state.roundTrips.ofNs(replicator.peerId);
-            if (state.nowNs() - roundBeganNs[i] <= state.config.electionTimeoutMinNs + 2 * roundTripNs)
-            {
-                roundEnd[i] = 0;
-                return true;
-            }
-            CoverageMark.ANOTHER_ROUND.hit();
-            beginRound(i);
         }
         final long timeoutNs = SILENCE_TIMEOUTS * state.config.electionTimeoutMaxNs;
         final long stalledNs = state.nowNs() - progressNs[i];
@@ -203,6 +211,25 @@ final class Reconfiguration
             end(ReconfigurationOutcome.NEWCOMER_SILENT);
         }
         return false;
+    }
+
+    /** Whether a new voter has completed a round quickly. Its {@link #roundEnd} is 0 from then on. */
+    private boolean hasLog(final int i, final Replicator replicator)
+    {
+        if (0 != roundEnd[i] && replicator.matchIndex() >= roundEnd[i])
+        {
+            final long roundTripNs = state.roundTrips.ofNs(replicator.peerId);
+            if (state.nowNs() - roundBeganNs[i] <= state.config.electionTimeoutMinNs + 2 * roundTripNs)
+            {
+                roundEnd[i] = 0;
+            }
+            else
+            {
+                CoverageMark.ANOTHER_ROUND.hit();
+                beginRound(i);
+            }
+        }
+        return 0 == roundEnd[i];
     }
 
     private void end(final ReconfigurationOutcome outcome)

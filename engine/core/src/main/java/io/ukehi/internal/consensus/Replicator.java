@@ -23,6 +23,8 @@ final class Replicator
 {
     private static final long NONE = 0;
     private static final int MAX_LOSSES_IN_ROW = 3;
+    /** A peer that lacks this multiple of the fewest entries that it has lacked does not come closer. */
+    private static final int KEPT_DISTANCES = 2;
     /** Messages to a peer that is so near follow one another at once. */
     private static final long MIN_SPACING_NS = 100_000;
 
@@ -43,8 +45,13 @@ final class Replicator
     /** Where the present attempt began, or how far it has come. No entry below it is known to be missing. */
     long probeIndex;
     final SnapshotSender snapshot;
-    /** The log no longer has the next entry for the peer. */
+    /** The peer needs a snapshot, because the log no longer has its next entry, or because it has no entry. */
     private boolean isBehindLog;
+    /**
+     * After a snapshot, the log is kept for the peer while it lacks no more entries than this; 0 otherwise. The number
+     * follows the peer as it comes closer.
+     */
+    private long keptDistance;
     private boolean isStreaming;
     private boolean isProbeOut;
     /** Number of the last append sent; the first of a term is 1. */
@@ -105,6 +112,12 @@ final class Replicator
         return state.listening.timeNs() - contactNs;
     }
 
+    /** Whether the peer has answered this leader at all. Until then its silence counts from the term's beginning. */
+    boolean hasAnswered()
+    {
+        return NONE != runId;
+    }
+
     /** Whether the peer has answered within the shortest election timeout. */
     boolean isAnswering()
     {
@@ -122,6 +135,10 @@ final class Replicator
     int doWork()
     {
         checkLost();
+        if (keptDistance > 0)
+        {
+            keptDistance = distance() > keptDistance ? 0 : Math.min(keptDistance, KEPT_DISTANCES * distance());
+        }
         if (nextIndex < state.log.firstIndex())
         {
             // The log no longer has the next entry for this peer, as far as is known. The peer's answer will tell.
@@ -146,6 +163,17 @@ final class Replicator
             sent++;
         }
         return sent;
+    }
+
+    private long distance()
+    {
+        return state.log.lastIndex() + 1 - Math.max(probeIndex, matchIndex + 1);
+    }
+
+    /** The next entry of a peer that comes closer after a snapshot; {@link Long#MAX_VALUE} for any other peer. */
+    long catchingUpFrom()
+    {
+        return keptDistance > 0 ? state.log.lastIndex() + 1 - distance() : Long.MAX_VALUE;
     }
 
     private boolean hasRoom()
@@ -311,7 +339,7 @@ final class Replicator
             isProbeOut = false;
             release();
         }
-        if (isBehindLog && matchIndex + 1 >= state.log.firstIndex())
+        if (isBehindLog && matchIndex > 0 && matchIndex + 1 >= state.log.firstIndex())
         {
             leaveSnapshot(matchIndex + 1);
         }
@@ -375,7 +403,11 @@ final class Replicator
         }
         index = Math.max(index, matchIndex + 1);
         // Only after the peer has refused the first entry, because its index may be further back than necessary.
-        if (index < state.log.firstIndex() && probeIndex == state.log.firstIndex() && null != state.snapshotSource)
+        final boolean isPurged = index < state.log.firstIndex() && probeIndex == state.log.firstIndex();
+        // No member replays the entries before its snapshot, so the present build may be unable to: an operator may
+        // have accepted a difference in them, or deleted their logic.
+        final boolean isEmpty = 1 == index && 1 == state.log.firstIndex();
+        if (null != state.snapshotSource && (isPurged || isEmpty && state.snapshotSource.hasSnapshot()))
         {
             CoverageMark.BEHIND_THE_LOG.hit();
             isBehindLog = true;
@@ -407,6 +439,7 @@ final class Replicator
         isBehindLog = false;
         snapshot.stop();
         probeFrom(Math.max(index, matchIndex + 1));
+        keptDistance = KEPT_DISTANCES * distance();
     }
 
     /**

@@ -236,4 +236,15 @@ final class Replicators
         }
         return needed;
     }
+
+    /** As {@link Raft#neededAfterSnapshotsFrom}. */
+    long neededAfterSnapshotsFrom()
+    {
+        long needed = Long.MAX_VALUE;
+        for (final Replicator replicator : replicators)
+        {
+            needed = Math.min(needed, replicator.catchingUpFrom());
+        }
+        return needed;
+    }
 }

@@ -71,7 +71,7 @@ public final class WalReader implements AutoCloseable
         this.newestExpected =
             SegmentScan.NO_SEQUENCE == newest && null != identity && hardState.term() > 0 ? 0 : newest;
         // The boot id is unknown here.
-        this.files = SegmentFiles.open(storage, null == identity ? 0 : identity.logId(), 0, false);
+        this.files = SegmentFiles.open(storage, null == identity ? 0 : identity.logId(), bootId -> false, false);
         this.scans = files.scans();
         for (final StorageFile file : files.unused())
         {

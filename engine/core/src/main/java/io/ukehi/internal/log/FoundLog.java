@@ -37,7 +37,7 @@ final class FoundLog implements AutoCloseable
         this.storage = storage;
         this.config = config;
         this.segmentsFile = segmentsFile;
-        this.files = SegmentFiles.open(storage, config.logId, config.bootId, isMarkExpected());
+        this.files = SegmentFiles.open(storage, config.logId, config::isSameCache, isMarkExpected());
     }
 
     static FoundLog read(final Storage storage, final LogConfig config, final SegmentsFile segmentsFile)
@@ -65,7 +65,7 @@ final class FoundLog implements AutoCloseable
     private boolean isMarkExpected()
     {
         return HardStateFile.termIn(storage) > 0 && (segmentsFile.isKnown() ?
-            segmentsFile.isLostWithMachine(config.bootId) :
+            segmentsFile.isLostWithCache(config) :
             Durability.ASYNC == config.durability && SegmentFiles.isIn(storage));
     }
 

@@ -34,7 +34,8 @@ public final class LogConfig
     boolean hasPeers = true;
     boolean hasSnapshots;
     LongSupplier snapshotIndex = () -> 0;
-    long bootId;
+    private long machineBootId;
+    private long mountId;
     long logId;
     long secret;
     long fsyncPauseNs;
@@ -45,6 +46,17 @@ public final class LogConfig
     {
         errorHandler = handler;
         return this;
+    }
+
+    public ErrorHandler errorHandler()
+    {
+        return errorHandler;
+    }
+
+    /** Whether a start may give up entries, because other members have them and the policy allows it. */
+    public boolean mayAskPeers()
+    {
+        return hasPeers && CorruptionPolicy.REFUSE_START != corruptionPolicy;
     }
 
     /** Length of a segment file in bytes; a multiple of 4096 that holds an entry of {@link #maxPayloadLength}. */
@@ -132,8 +144,27 @@ public final class LogConfig
     /** A number that changes when the machine restarts, 0 if unknown. */
     public LogConfig bootId(final long id)
     {
-        bootId = id;
+        machineBootId = id;
         return this;
+    }
+
+    /** A number that changes when the log's file system is mounted again, 0 if unknown. */
+    public LogConfig mountId(final long id)
+    {
+        mountId = id;
+        return this;
+    }
+
+    /** What the log's files store as the boot id. It stands for the page cache that has their unsynced writes. */
+    long cacheId()
+    {
+        return 0 == machineBootId ? 0 : machineBootId ^ mountId;
+    }
+
+    /** Whether the page cache has lived on since a stored boot id. Releases before 0.6.0 stored it without a mount. */
+    boolean isSameCache(final long storedId)
+    {
+        return 0 != machineBootId && (storedId == cacheId() || storedId == machineBootId);
     }
 
     /** A number that no other log has; all segments of this log carry it. */

@@ -5,7 +5,6 @@ import io.ukehi.internal.checksum.Crc32c;
 import io.ukehi.internal.segment.DurableMark;
 import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.internal.segment.LogTail;
-import io.ukehi.internal.segment.RecoveryTable;
 import io.ukehi.internal.segment.SegmentFiles;
 import io.ukehi.internal.segment.SegmentHeader;
 import io.ukehi.internal.segment.SegmentMarks;
@@ -196,7 +195,7 @@ final class LogRecovery
     {
         final boolean isMarked = null != files.markFile();
         final boolean isClosedClean = isMarked && mark.isClean();
-        final boolean isSameBoot = isMarked && 0 != config.bootId && config.bootId == mark.bootId();
+        final boolean isSameBoot = isMarked && config.isSameCache(mark.bootId());
         final long commitIndex = knownCommitIndex();
         removeUnused();
         try (DoubtFile doubt = DoubtFile.open(storage))
@@ -215,7 +214,7 @@ final class LogRecovery
                 fault, setAside);
         }
         segmentsFile.store(
-            null == detached ? segments.getLast().sequence : files.nextSequence() - 1, config.bootId,
+            null == detached ? segments.getLast().sequence : files.nextSequence() - 1, config.cacheId(),
             Durability.ASYNC == config.durability);
         supply.segmentsFile = segmentsFile;
     }
@@ -431,7 +430,7 @@ final class LogRecovery
         mark.next(config.markFlags(),
             isKept ? Math.max(tail.index(), marks.newest().durableIndex()) : tail.index(),
             isKept ? Math.max(newest.end, marks.durablePosition()) : newest.end,
-            knownCommitIndex(), config.bootId);
+            knownCommitIndex(), config.cacheId());
         if (null != marks)
         {
             marks.passTagTo(mark);

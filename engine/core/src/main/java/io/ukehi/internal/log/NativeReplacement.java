@@ -84,7 +84,7 @@ final class NativeReplacement
                 end += length;
             }
             mark.put(file.buffer(), config.markFlags(), lastIndex, end, Math.min(commitIndex, lastIndex),
-                config.bootId);
+                config.cacheId());
             file.write(0, end);
             file.fsync();
         }

@@ -300,7 +300,7 @@ final class SegmentSupply implements AutoCloseable
     /** The log is closed cleanly. The next start need not find a segment that was prepared and never used. */
     void onClosed(final LogSegment newest)
     {
-        segmentsFile.store(newest.sequence, config.bootId, false);
+        segmentsFile.store(newest.sequence, config.cacheId(), false);
     }
 
     /** Releases all unfinished work. Recovery removes the files of prepared and spare segments. */

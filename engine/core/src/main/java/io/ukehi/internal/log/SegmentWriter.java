@@ -59,7 +59,7 @@ final class SegmentWriter
         this.mark = mark;
         this.trailers = new Trailers(config);
         this.pace = new FsyncPace(config.fsyncPauseNs);
-        this.bootId = config.bootId;
+        this.bootId = config.cacheId();
         this.flags = config.markFlags();
         this.isSyncing = Durability.ASYNC != config.durability;
         this.isMapped = config.isMapped;

@@ -114,11 +114,10 @@ public final class SegmentsFile implements AutoCloseable
         return null == file ? SegmentScan.NO_SEQUENCE : file.record.getLong(NEWEST_OFFSET, LITTLE_ENDIAN);
     }
 
-    /** Whether segments may be missing because they were never fsynced and the machine has restarted. */
-    boolean isLostWithMachine(final long bootId)
+    /** Whether segments may be missing because they were never fsynced and the page cache was lost. */
+    boolean isLostWithCache(final LogConfig config)
     {
-        return null != file && isUnsynced() &&
-            (0 == bootId || file.record.getLong(BOOT_OFFSET, LITTLE_ENDIAN) != bootId);
+        return null != file && isUnsynced() && !config.isSameCache(file.record.getLong(BOOT_OFFSET, LITTLE_ENDIAN));
     }
 
     private boolean isUnsynced()

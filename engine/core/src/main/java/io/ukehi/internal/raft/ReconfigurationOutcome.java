@@ -10,6 +10,8 @@ public enum ReconfigurationOutcome
      * A new voter made no progress for too long, or never caught up. It stays a learner, and nothing else has changed.
      */
     NEWCOMER_SILENT,
+    /** A new voter's build does not know the state machine version in force. It stays a learner. */
+    NEWCOMER_LACKS_VERSION,
 
     /** Most of the new voters may have lost acknowledged entries. New members stay learners. */
     QUORUM_IN_DOUBT,

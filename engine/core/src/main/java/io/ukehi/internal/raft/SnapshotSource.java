@@ -6,6 +6,9 @@ import org.agrona.MutableDirectBuffer;
 /** The port through which Raft reads the snapshots that a leader sends. Used on the duty-cycle thread. */
 public interface SnapshotSource
 {
+    /** Whether there is a durable snapshot. */
+    boolean hasSnapshot();
+
     /** Opens the newest durable snapshot for one peer; null if there is none, or no room for a reader just now. */
     Stream open();
 

@@ -73,6 +73,7 @@ final class ArchiveFeed
         link.identity = replica.raft().clusterIdentity();
         link.timeNs = replica.appliedClusterTimeNs();
         link.snapshot = replica.snapshots.store.newest();
+        link.provenFromIndex = replica.snapshots.provenFromIndex;
         link.lagNs = measureLag(index, nowNs);
         link.committedIndex = index;
         shownIndex = index;

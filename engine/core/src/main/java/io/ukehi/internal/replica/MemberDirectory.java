@@ -13,8 +13,7 @@ import org.agrona.concurrent.NanoClock;
 
 /**
  * A member's data directory, as a start has opened it. The start checks whose directory it is and whether the member
- * may have lost entries, and recovers term, vote and log. The simulator uses this class too, since its decisions affect
- * what the member may vote for.
+ * may have lost entries, and recovers term, vote and log. {@link MemberStart} then adds the snapshots.
  *
  * @param logId     random id of the log, from the first use of the directory.
  * @param hardState term and vote.

@@ -71,8 +71,7 @@ public final class Replica
     private final PendingProposals.Sink abandoned;
     private final int applyLimit;
     private final long replayTo;
-    /** Null if this replica has none. */
-    ReplicaSnapshots snapshots;
+    final ReplicaSnapshots snapshots;
     /** Null if this replica has none. */
     private ArchiveFeed archive;
     private long nowNs;
@@ -84,6 +83,9 @@ public final class Replica
      * @param log          recovered.
      * @param hardState    recovered.
      * @param doubts       record of entries that the log may lack.
+     * @param store        whose newest snapshot the log continues and the settings include: see {@link MemberStart}.
+     *                     Its helper runs on another thread.
+     * @param policy       when to take a snapshot, and how much log to keep.
      * @param sender       to the peers.
      * @param stateMachine empty.
      * @param limits       of queues and cycles.
@@ -94,6 +96,8 @@ public final class Replica
         final RaftLog log,
         final HardStateStore hardState,
         final DoubtStore doubts,
+        final SnapshotStore store,
+        final SnapshotPolicy policy,
         final PeerSender sender,
         final StateMachine stateMachine,
         final ReplicaLimits limits,
@@ -123,26 +127,11 @@ public final class Replica
         this.gate = new SessionGate(
             raft, log, applier, pending, decisions, listener, limits.sessions(), this::isRecovering);
         this.reads = new PendingReads(raft, applier, checks, listener, applyLimit, limits.readQueueLength());
-    }
-
-    /**
-     * Adds snapshots. The replica loads the newest one and takes others. Call this before {@link #start()}. The log
-     * must continue the newest snapshot ({@link SnapshotStart#reconcile}), and the initial commit index of Raft must
-     * not be lower than that of the snapshot.
-     *
-     * @param store  whose helper runs on another thread.
-     * @param policy when to take one, and how much log to keep.
-     * @return this.
-     */
-    public Replica snapshots(final SnapshotStore store, final SnapshotPolicy policy)
-    {
-        Invariant.check(!isStarted, "snapshots are known before a replica starts");
-        snapshots = new ReplicaSnapshots(store, policy, memberId, log, applier, checks, catchUp);
+        this.snapshots = new ReplicaSnapshots(store, policy, memberId, log, applier, checks, catchUp);
         raft.snapshots(snapshots.exchange, snapshots.exchange);
-        return this;
     }
 
-    /** Feeds an archiver, and keeps so many bytes of log for it. After {@link #snapshots}, before {@link #start()}. */
+    /** Feeds an archiver, and keeps so many bytes of log for it. Before {@link #start()}. */
     public Replica archive(final ArchiveLink link, final long backlogLength)
     {
         archive = new ArchiveFeed(this, link, backlogLength);
@@ -175,7 +164,7 @@ public final class Replica
     /** Whether the state machine has switched off the snapshots that nobody has asked for. */
     public boolean takesSnapshotsOnlyOnRequest()
     {
-        return null != snapshots && snapshots.isOnlyOnRequest();
+        return snapshots.isOnlyOnRequest();
     }
 
     /** Makes the state machine take this start for that of one member in a running cluster. */
@@ -190,7 +179,7 @@ public final class Replica
     {
         Invariant.check(!isStarted, "a replica is started once");
         isStarted = true;
-        final SnapshotManifest newest = null == snapshots ? null : snapshots.store.newest();
+        final SnapshotManifest newest = snapshots.store.newest();
         Invariant.check(null != newest || log.firstIndex() <= 1,
             "the log goes on where the state ends", 0, log.firstIndex());
         applier.start();
@@ -210,14 +199,14 @@ public final class Replica
             isRecovering = false;
             listener.onRecovered();
         }
-        checks.onCycle(nowNs, isRecovering);
+        checks.onCycle(nowNs, isRecovering, snapshots.retention.isShortOfSpace());
         catchUp.onCycle(applier.appliedIndex(), raft.commitIndex(), raft.leaderCommitIndex(),
             isLoading() ? snapshotLoadedPercent() : snapshotReceivedPercent(), nowNs);
         if (!isRecovering)
         {
             raft.onCycle(nowNs, epochNs);
-            raft.occupied(!catchUp.isUpToDate() || null != snapshots && snapshots.isInTurn(raft));
-            raft.deferCommitted(null != snapshots && snapshots.needsRoom());
+            raft.occupied(!catchUp.isUpToDate() || snapshots.isInTurn(raft));
+            raft.deferCommitted(snapshots.needsRoom());
             reads.onCycle();
         }
         if (null != archive)
@@ -241,6 +230,12 @@ public final class Replica
         if (isRecovering)
         {
             return Refusal.RECOVERING.code;
+        }
+        if (Role.LEADER == raft.role() && !gate.isDeciding())
+        {
+            // Each command moves the sessions' time, and a leader renews no session before it has applied its backlog.
+            raft.wantEntry();
+            return Refusal.BACK_PRESSURED.code;
         }
         if (!pending.hasRoom(length))
         {
@@ -344,7 +339,7 @@ public final class Replica
         }
         workCount += apply() + reads.doWork() + timers.doWork(nowNs);
         workCount += reads.doTimeouts(nowNs);
-        return null == snapshots ? workCount : workCount + snapshots.doWork(raft, nowNs);
+        return workCount + snapshots.doWork(raft, nowNs);
     }
 
     /** As {@link StateMachine#doBackgroundWork}. */
@@ -372,7 +367,7 @@ public final class Replica
     {
         return !isRecovering && !isLoading() && log.lastIndex() == log.durableIndex() &&
             log.lastIndex() == raft.commitIndex() && applier.appliedIndex() == raft.commitIndex() &&
-            (null == snapshots || !snapshots.isInFlight());
+            !snapshots.isInFlight();
     }
 
     /** A failed call that the log does not record yet ends the replay, because only a majority can decide about it. */
@@ -419,7 +414,7 @@ public final class Replica
     {
         applier.pushes().pacing.onCycle(nowNs);
         final long toIndex = applier.isWaitingForReader() ? applier.appliedIndex() : checks.applyTo();
-        final int applied = applier.apply(null == snapshots ? toIndex : snapshots.applyTo(toIndex), applyLimit);
+        final int applied = applier.apply(snapshots.applyTo(toIndex), applyLimit);
         if (applier.isWaitingForRepair())
         {
             raft.onDamagedRead();
@@ -435,13 +430,13 @@ public final class Replica
     /** Whether the replica is loading a snapshot. */
     private boolean isLoading()
     {
-        return null != snapshots && snapshots.isLoading();
+        return snapshots.isLoading();
     }
 
-    /** Takes a snapshot soon, regardless of the policy. False if this replica or its state machine has none. */
+    /** Takes a snapshot soon, regardless of the policy. False if the state machine has none. */
     public boolean takeSnapshot()
     {
-        return null != snapshots && snapshots.request();
+        return snapshots.request();
     }
 
     /** Somebody waits for the snapshot that is being taken, if any. So it does not wait long for a check. */
@@ -459,31 +454,31 @@ public final class Replica
     /** Keeps the newest snapshot until the caller closes it; null if there is none. */
     public SnapshotHold holdSnapshot()
     {
-        return null == snapshots ? null : snapshots.store.hold();
+        return snapshots.store.hold();
     }
 
     /** Reads the state of the newest snapshot; null if there is none, or no reader is free. The caller closes it. */
     StateRecords readSnapshot()
     {
-        return null == snapshots ? null : snapshots.read();
+        return snapshots.read();
     }
 
     /** Progress of the snapshot being received, in percent; -1 if none is being received. */
     public int snapshotReceivedPercent()
     {
-        return null == snapshots ? -1 : snapshots.exchange.receivedPercent();
+        return snapshots.exchange.receivedPercent();
     }
 
     /** Bytes written of the snapshot being taken; -1 if none is. */
     public long snapshotTakenBytes()
     {
-        return null == snapshots ? -1 : snapshots.takenBytes();
+        return snapshots.takenBytes();
     }
 
     /** Progress of the snapshot being loaded, in percent; -1 if none is being loaded. */
     public int snapshotLoadedPercent()
     {
-        return null == snapshots ? -1 : snapshots.loadedPercent();
+        return snapshots.loadedPercent();
     }
 
     /** Last index that is replayed before this replica takes part. */
@@ -495,7 +490,7 @@ public final class Replica
     /** Index of the newest durable snapshot, 0 if there is none. */
     public long snapshotIndex()
     {
-        return null == snapshots ? 0 : snapshots.newestIndex();
+        return snapshots.newestIndex();
     }
 
     /** Stops the state machine, and abandons open commands. Idempotent. */
@@ -514,10 +509,7 @@ public final class Replica
             }
             finally
             {
-                if (null != snapshots)
-                {
-                    snapshots.stop();
-                }
+                snapshots.stop();
                 applier.stop();
             }
         }

@@ -65,6 +65,8 @@ final class ReplicaSnapshots
     private final CatchUp catchUp;
     /** Whether nobody has set the number of entries between two snapshots. */
     boolean isPolicyDefault;
+    /** This run has repeated the past only after this entry: it has loaded a snapshot, or accepted a difference. */
+    long provenFromIndex;
     private boolean isOffered = true;
     private boolean isAsked;
     /** Whether this leader has begun to hand over leadership for the snapshot that is due. */
@@ -148,6 +150,7 @@ final class ReplicaSnapshots
         Invariant.check(null != input, "there is room for a reader", manifest.index());
         load = new StateLoad(applier, input);
         checks.onLoading(manifest.index());
+        provenFromIndex = manifest.index();
         turns.end();
         taskLength = 0;
     }
@@ -244,7 +247,9 @@ final class ReplicaSnapshots
         {
             return finish(raft, nowNs);
         }
-        schedule.isRequested |= checks.pollAccepted();
+        provenFromIndex = checks.pollAccepted() ? applier.appliedIndex() : provenFromIndex;
+        // The operator waits for this snapshot, also if the disk was full at the first attempt.
+        schedule.isOwed = newestIndex() < provenFromIndex;
         return null == output && !applier.isPaused() && !checks.isWrong() && isDue(raft, nowNs) ?
             begin(raft, nowNs) : 0;
     }
@@ -420,7 +425,7 @@ final class ReplicaSnapshots
         turns.end();
         isUrgent = false;
         isNeeded = schedule.isRequested;
-        checkIndex = checks.verify();
+        checkIndex = checks.verifyForSnapshot();
         begunBytes = applier.appliedBytes();
         taskLength = 0;
         hasHandedOver = false;

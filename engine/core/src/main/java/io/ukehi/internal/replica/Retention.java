@@ -12,7 +12,9 @@ import io.ukehi.raft.Role;
  * <ul>
  *   <li>Every member keeps a short tail of log, for subscribers, and for followers in case it becomes the leader.</li>
  *   <li>A leader keeps log for an absent member up to the length of the snapshot, which it would send otherwise. For
- *   one that answers it keeps twice as much, so that a member which has just got a snapshot needs no second one.</li>
+ *   one that answers it keeps twice as much.</li>
+ *   <li>A leader keeps all log after a snapshot that it has sent, while the receiver comes closer and the disk does not
+ *   run out.</li>
  *   <li>An older snapshot stays while it is short, the log continues it, or no other member has the state. In the last
  *   case the log after the previous one stays too, so that a start can do without a damaged newest one.</li>
  *   <li>A member keeps the log that its archive lacks, up to a limit.</li>
@@ -196,7 +198,8 @@ final class Retention
         {
             return tailFrom;
         }
-        return Math.min(tailFrom, raft.neededFrom(
+        final long closerFrom = isRunningOut ? Long.MAX_VALUE : raft.neededAfterSnapshotsFrom();
+        return Math.min(Math.min(tailFrom, closerFrom), raft.neededFrom(
             below(policy.lagEntries(), isShortOfSpace ? 0 : lag), below(policy.lagEntries(), 2 * lag)));
     }
 

@@ -150,6 +150,12 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
     }
 
     @Override
+    public boolean hasSnapshot()
+    {
+        return null != store.newest();
+    }
+
+    @Override
     public Stream open()
     {
         final SnapshotManifest newest = store.newest();

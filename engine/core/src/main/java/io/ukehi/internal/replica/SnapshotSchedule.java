@@ -54,6 +54,8 @@ final class SnapshotSchedule
     private final LongPredicate isSkippedByLeader;
     /** Whether the next snapshot is due at once, regardless of the policy, because somebody waits for it. */
     boolean isRequested;
+    /** Whether snapshots are requested until one has become durable. */
+    boolean isOwed;
     boolean isCountingEntries = true;
     boolean isAtOwnTime;
     boolean isShortOfSpace;
@@ -116,12 +118,13 @@ final class SnapshotSchedule
         {
             return false;
         }
+        hasFailed &= nowNs - failedNs < SnapshotPolicy.MIN_LOG_WAIT_NS << earlierFailures;
+        isRequested |= isOwed && !hasFailed;
         if (isRequested)
         {
             return true;
         }
         final long bytes = appliedBytes - lastBytes;
-        hasFailed &= nowNs - failedNs < SnapshotPolicy.MIN_LOG_WAIT_NS << earlierFailures;
         final boolean isByLog = isCountingEntries && policy.entries() > 0 && (isForSpace(appliedBytes) ||
             (isAtOwnTime ? isLongEnough(entries, bytes, newest, clusterTimeNs) :
                 isCommon(index, entries, appliedBytes, newest, clusterTimeNs)));

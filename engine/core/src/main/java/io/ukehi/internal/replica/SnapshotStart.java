@@ -3,7 +3,6 @@ package io.ukehi.internal.replica;
 import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.internal.snapshot.SnapshotStore;
-import io.ukehi.log.StorageException;
 
 /** Checks at a start that the log continues the newest snapshot. */
 public final class SnapshotStart
@@ -17,7 +16,7 @@ public final class SnapshotStart
      * another entry at its index, the snapshot replaces it (Raft section 7).
      *
      * @return index of the newest snapshot, 0 if there is none.
-     * @throws StorageException if entries are missing between the two.
+     * @throws MissingEntriesException if entries are missing between the two.
      */
     public static long reconcile(final SnapshotStore store, final RaftLog log)
     {
@@ -25,9 +24,7 @@ public final class SnapshotStart
         final long index = null == newest ? 0 : newest.index();
         if (hasGap(store, log))
         {
-            throw new StorageException(gapOf(store, log) + ". Put the missing files back from a copy. Other members " +
-                "can also send the missing entries: policy TRUNCATE_TO_LAST_GOOD sets the rest of the log " +
-                "aside, and asks them");
+            throw new MissingEntriesException(gapOf(store, log));
         }
         if (index > 0 && (log.lastIndex() < index || log.termAt(index) != newest.term()))
         {
@@ -43,13 +40,13 @@ public final class SnapshotStart
     }
 
     /** Whether entries are missing between the newest snapshot and the log. */
-    public static boolean hasGap(final SnapshotStore store, final RaftLog log)
+    static boolean hasGap(final SnapshotStore store, final RaftLog log)
     {
         return log.firstIndex() > (null == store.newest() ? 0 : store.newest().index()) + 1;
     }
 
     /** A description of the missing entries. */
-    public static String gapOf(final SnapshotStore store, final RaftLog log)
+    static String gapOf(final SnapshotStore store, final RaftLog log)
     {
         return "the log begins with entry " + log.firstIndex() + ", but " +
             (null == store.newest() ? "there is no snapshot" :

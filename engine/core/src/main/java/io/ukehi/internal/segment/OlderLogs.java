@@ -47,7 +47,7 @@ public final class OlderLogs
     public static long firstTerm(final Storage storage)
     {
         final LogTail tail = new LogTail();
-        try (SegmentFiles files = SegmentFiles.open(storage, 0, 0, false))
+        try (SegmentFiles files = SegmentFiles.open(storage, 0, bootId -> false, false))
         {
             long sequenceBefore = SegmentScan.NO_SEQUENCE;
             for (final SegmentScan scan : files.scans())

@@ -7,6 +7,7 @@ import io.ukehi.log.WalFault;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -66,18 +67,18 @@ public final class SegmentFiles implements AutoCloseable
      * Opens the segments of a directory.
      *
      * @param logId  of the log to which they should belong; 0 for that of the first native segment.
-     * @param bootId the machine's current boot id; 0 if unknown. If the newest mark has another one, and the log was
+     * @param isSameCache whether the page cache has lived on since a mark's boot id. If it has not, and the log was
      *               not closed cleanly, unsynced entries are lost.
      * @param isMarkExpected whether a log without any mark has lost unsynced entries, too.
      */
     public static SegmentFiles open(
-        final Storage storage, final long logId, final long bootId, final boolean isMarkExpected)
+        final Storage storage, final long logId, final LongPredicate isSameCache, final boolean isMarkExpected)
     {
         final SegmentFiles found = new SegmentFiles();
         try
         {
             found.openFiles(storage);
-            found.readMarks(bootId, isMarkExpected);
+            found.readMarks(isSameCache, isMarkExpected);
             found.addScans(logId);
         }
         catch (final Throwable thrown)
@@ -113,7 +114,7 @@ public final class SegmentFiles implements AutoCloseable
         }
     }
 
-    private void readMarks(final long bootId, final boolean isMarkExpected)
+    private void readMarks(final LongPredicate isSameCache, final boolean isMarkExpected)
     {
         for (int i = 0; i < used; i++)
         {
@@ -128,7 +129,7 @@ public final class SegmentFiles implements AutoCloseable
         // The first native segment is fsynced before a term is stored. So without native segments no native entry was
         // lost.
         isSynced = null == markFile ? !isMarkExpected || isAllOlder() :
-            !mark.isUnsynced() || mark.isClean() || (0 != bootId && bootId == mark.bootId());
+            !mark.isUnsynced() || mark.isClean() || isSameCache.test(mark.bootId());
     }
 
     private boolean isAllOlder()

@@ -1,14 +1,10 @@
 package io.ukehi.internal.snapshot;
 
 import io.ukehi.internal.checksum.Crc32c;
+import io.ukehi.internal.storage.ScratchStorage;
 import io.ukehi.internal.storage.Storage;
 import io.ukehi.internal.storage.StorageFile;
 import io.ukehi.log.StorageFullException;
-import org.agrona.BufferUtil;
-import org.agrona.DirectBuffer;
-import org.agrona.ErrorHandler;
-import org.agrona.concurrent.UnsafeBuffer;
-
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -19,6 +15,10 @@ import java.util.TreeSet;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.agrona.BufferUtil;
+import org.agrona.DirectBuffer;
+import org.agrona.ErrorHandler;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The snapshots in a directory. A snapshot exists if its manifest does. The manifest gets its name after all other
@@ -88,6 +88,12 @@ public final class SnapshotStore
         // An earlier process may have died before the names were durable.
         storage.fsyncDirectory();
         return store;
+    }
+
+    /** An empty store without files, for a replica of a test or a benchmark. */
+    public static SnapshotStore inMemory()
+    {
+        return open(new ScratchStorage(), new SnapshotConfig(1, 0, SnapshotConfig.CHUNK_LENGTH_DEFAULT, 1));
     }
 
     /** Whether a directory has any file of a snapshot. Changes nothing. */

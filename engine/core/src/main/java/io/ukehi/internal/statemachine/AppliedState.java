@@ -113,6 +113,11 @@ final class AppliedState
         {
             throw stop(new StateMachineException(call, entry.index(), entry.term(), thrown, calls.remedy()));
         }
+        if (services.hasActed)
+        {
+            throw stop(new StateMachineException(call, entry.index(), entry.term(), thrown, "It cannot fail alone, " +
+                "because the call has sent a message, changed a timer or closed a session. " + calls.remedy()));
+        }
         if (!ClusterVersion.hasChecks(agreed))
         {
             throw stop(new StateMachineException(call, entry.index(), entry.term(), thrown, "It cannot fail alone, " +

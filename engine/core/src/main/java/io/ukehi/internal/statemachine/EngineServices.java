@@ -9,6 +9,11 @@ import org.agrona.DirectBuffer;
 /** The services of the engine, which the state machine may use only while an entry changes its state. */
 public final class EngineServices implements Services
 {
+    /** A machine with tables plans its fills with such a timer, in the same way whether a call is made or skipped. */
+    private static final long MAX_FILL_TIMER_ID = Long.MIN_VALUE + Integer.MAX_VALUE;
+
+    /** Whether the present or the last callback has done something here that it cannot undo. */
+    boolean hasActed;
     /** The thread that is in a callback that changes the state; null if there is none. */
     private Thread caller;
     private final EntryCursor entry;
@@ -40,6 +45,7 @@ public final class EngineServices implements Services
     void open()
     {
         caller = Thread.currentThread();
+        hasActed = false;
     }
 
     /** It has ended. */
@@ -61,6 +67,7 @@ public final class EngineServices implements Services
     public long push(final long sessionId, final DirectBuffer buffer, final int offset, final int length)
     {
         checkOpen();
+        hasActed = true;
         pushes.term = entry.term();
         final SessionState session = sessions.get(sessionId);
         return null == session || session.isClosed && !closing.contains(session) ?
@@ -71,6 +78,7 @@ public final class EngineServices implements Services
     public long publish(final long topic, final DirectBuffer buffer, final int offset, final int length)
     {
         checkOpen();
+        hasActed = true;
         return pushes.publish(topic, entry.index(), buffer, offset, length);
     }
 
@@ -85,6 +93,7 @@ public final class EngineServices implements Services
     public boolean schedule(final long timerId, final long deadlineNs)
     {
         checkOpen();
+        hasActed |= timerId > MAX_FILL_TIMER_ID;
         return timers.schedule(timerId, deadlineNs);
     }
 
@@ -99,6 +108,7 @@ public final class EngineServices implements Services
     public boolean cancel(final long timerId)
     {
         checkOpen();
+        hasActed |= timerId > MAX_FILL_TIMER_ID;
         return timers.cancel(timerId);
     }
 
@@ -111,6 +121,7 @@ public final class EngineServices implements Services
         {
             return false;
         }
+        hasActed = true;
         session.isClosed = true;
         return closing.add(session);
     }

@@ -90,8 +90,9 @@ public final class FailedCalls
             findings.nextFailure().failure().index() >= index ?
             "A majority has applied this entry, so this build or this machine is at fault. Start the member with the " +
             "earlier build, or correct the state machine" :
-            "Correct the state machine, then start the member again. If the call throws on all members, you can pass " +
-            "over it instead: start each member that stops here with ukehi.skip.entry=" +
+            "Correct the state machine, then start the member again. If an earlier build may have applied this " +
+            "entry, start that build, because the caller may have got a reply. If the call has thrown on all members " +
+            "from the start, you can pass over it: start each member that stops here with ukehi.skip.entry=" +
             new SkippedCall(index, number, entry.frameCrc()) +
             " (see the manual's page \"Changing your state machine\")";
     }

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeSet;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -18,6 +19,8 @@ public final class ScratchStorage implements Storage
     private final TreeSet<String> names = new TreeSet<>();
     /** Files that were changed or created here. All others are read from the base. */
     private final Map<String, UnsafeBuffer> changed = new HashMap<>();
+    /** The base's names of files that were renamed here, by their new names. A whole log may not fit into memory. */
+    private final Map<String, String> renamed = new HashMap<>();
 
     /** The caller closes the storage below. */
     public ScratchStorage(final Storage base)
@@ -58,7 +61,7 @@ public final class ScratchStorage implements Storage
         }
         if (!changed.containsKey(name))
         {
-            if (Mapping.READ_ONLY == mapping)
+            if (Mapping.READ_ONLY == mapping && !renamed.containsKey(name))
             {
                 return base.open(name, mapping);
             }
@@ -69,7 +72,7 @@ public final class ScratchStorage implements Storage
 
     private void load(final String name)
     {
-        try (StorageFile file = base.open(name, Mapping.READ_ONLY))
+        try (StorageFile file = base.open(renamed.getOrDefault(name, name), Mapping.READ_ONLY))
         {
             final UnsafeBuffer copy = new UnsafeBuffer(ByteBuffer.allocateDirect(file.length()));
             copy.putBytes(0, file.buffer(), 0, file.length());
@@ -80,11 +83,9 @@ public final class ScratchStorage implements Storage
     @Override
     public void rename(final String from, final String to)
     {
-        if (!changed.containsKey(from))
-        {
-            load(from);
-        }
-        changed.put(to, changed.remove(from));
+        final UnsafeBuffer bytes = changed.remove(from);
+        changed.compute(to, (name, replaced) -> bytes);
+        renamed.put(to, Objects.requireNonNullElse(renamed.remove(from), from));
         names.remove(from);
         names.add(to);
     }

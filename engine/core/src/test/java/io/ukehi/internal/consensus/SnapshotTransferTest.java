@@ -130,6 +130,12 @@ class SnapshotTransferTest
         }
 
         @Override
+        public boolean hasSnapshot()
+        {
+            return true;
+        }
+
+        @Override
         public Stream open()
         {
             return new Stream()

@@ -12,6 +12,7 @@ import io.ukehi.internal.raft.InMemoryHardState;
 import io.ukehi.internal.raft.InMemoryLog;
 import io.ukehi.internal.raft.RecordingSender;
 import io.ukehi.internal.raft.Refusal;
+import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.internal.statemachine.ReplyMemory;
 import io.ukehi.internal.statemachine.SessionState;
 import io.ukehi.statemachine.CommandHeader;
@@ -60,7 +61,9 @@ class KeptRepliesTest
         final RaftConfig config = new RaftConfig(1, 1).committedTo(log.lastIndex());
         config.newIdentity = 7;
         replica = new Replica(
-            config, log, hardState, DoubtStore.NONE, new RecordingSender(1),
+            config, log, hardState, DoubtStore.NONE,
+            SnapshotStore.inMemory(), SnapshotPolicy.BY_HAND,
+            new RecordingSender(1),
             new Sized(), new ReplicaLimits(1000, 1000, LONG, FencingToken.MAX_PART,
             new SessionLimits(100, TIMEOUT_MS * MS, 10_000, 4_000_000, 100_000, 0, ownLimit),
             ReplicaLimits.READ_QUEUE_LENGTH_DEFAULT, 100_000), new IgnoringListener());

@@ -154,10 +154,11 @@ abstract class PushHarness
             config.configuration(Configuration.decode(new UnsafeBuffer(members), 0, members.length), snapshotIndex);
         }
         echo = new Echo();
-        replica = new Replica(config, wal, hardState, DoubtStore.NONE, new RecordingSender(1), echo,
+        replica = new Replica(config, wal, hardState, DoubtStore.NONE,
+            store, new SnapshotPolicy(50, 0, 0, 0, 10, 20, 2000),
+            new RecordingSender(1), echo,
             new ReplicaLimits(1000, 1000, 1000, FencingToken.MAX_PART, new SessionLimits(
-                10, sessionTimeoutNs, 100, 10_000, 10_000, retention, Long.MAX_VALUE)), new Told())
-            .snapshots(store, new SnapshotPolicy(50, 0, 0, 0, 10, 20, 2000));
+                10, sessionTimeoutNs, 100, 10_000, 10_000, retention, Long.MAX_VALUE)), new Told());
         replica.start();
         while (Role.LEADER != replica.raft().role() || replica.appliedIndex() < wal.lastIndex())
         {

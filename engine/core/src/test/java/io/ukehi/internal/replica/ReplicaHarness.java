@@ -17,6 +17,7 @@ import io.ukehi.internal.raft.InMemoryLog;
 import io.ukehi.internal.raft.PeerMessage;
 import io.ukehi.internal.raft.RecordingSender;
 import io.ukehi.internal.raft.VoteKind;
+import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.internal.statemachine.EntryHeader;
 import io.ukehi.internal.statemachine.SessionState;
 import io.ukehi.raft.Role;
@@ -186,7 +187,9 @@ abstract class ReplicaHarness
         }
         replica = new Replica(
             new RaftConfig(1, members).committedTo(committed), log, hardState,
-            DoubtStore.NONE, sender, machine,
+            DoubtStore.NONE,
+            SnapshotStore.inMemory(), SnapshotPolicy.BY_HAND,
+            sender, machine,
             new ReplicaLimits(applyLimit, pendingLimit, 1000, FencingToken.MAX_PART, SessionLimits.DEFAULT), told);
         replica.start();
         return replica;

@@ -21,6 +21,7 @@ import io.ukehi.internal.raft.InMemoryLog;
 import io.ukehi.internal.raft.PeerMessage;
 import io.ukehi.internal.raft.RecordingSender;
 import io.ukehi.internal.raft.VoteKind;
+import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.raft.Role;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
@@ -99,7 +100,9 @@ class ReplicaQueryTest
     {
         config.initialCommitIndex = committed;
         replica = new Replica(
-            config, log, hardState, DoubtStore.NONE, sender, machine,
+            config, log, hardState, DoubtStore.NONE,
+            SnapshotStore.inMemory(), SnapshotPolicy.BY_HAND,
+            sender, machine,
             new ReplicaLimits(
                 applyLimit, 1000, 1000, FencingToken.MAX_PART, SessionLimits.DEFAULT, readQueueLength,
                 ReplicaLimits.PENDING_LENGTH_DEFAULT), new Told());

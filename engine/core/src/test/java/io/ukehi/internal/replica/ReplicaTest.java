@@ -122,4 +122,18 @@ class ReplicaTest extends ReplicaHarness
         cycle();
         assertEquals(List.of("3 c@2 mine"), told.ends);
     }
+
+    @Test
+    void shouldHoldCommandsBackUntilTheLeaderCanRenewSessions()
+    {
+        hardState.store(1, 0);
+        write(log, 1, 0, "backlog");
+        start(3, 0);
+        lead(3);
+        assertEquals(Refusal.BACK_PRESSURED.code, propose(1, "early"));
+
+        acknowledge();
+        assertTrue(replica.gate().isDeciding());
+        assertTrue(propose(1, "later") > 0);
+    }
 }

@@ -16,6 +16,7 @@ import io.ukehi.internal.raft.InMemoryHardState;
 import io.ukehi.internal.raft.InMemoryLog;
 import io.ukehi.internal.raft.RecordingSender;
 import io.ukehi.internal.raft.Refusal;
+import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.internal.statemachine.EntryHeader;
 import io.ukehi.internal.statemachine.SessionState;
 import io.ukehi.raft.Role;
@@ -168,7 +169,9 @@ class SessionGateTest
         counter.count = 0;
         replica = new Replica(
             new RaftConfig(1, 1).committedTo(committed), log, hardState,
-            DoubtStore.NONE, new RecordingSender(1), counter,
+            DoubtStore.NONE,
+            SnapshotStore.inMemory(), SnapshotPolicy.BY_HAND,
+            new RecordingSender(1), counter,
             new ReplicaLimits(1000, pendingLimit, 100_000, FencingToken.MAX_PART, limits,
                 ReplicaLimits.READ_QUEUE_LENGTH_DEFAULT, pendingLength),
             new Told());

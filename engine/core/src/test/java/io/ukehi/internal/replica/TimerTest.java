@@ -13,6 +13,7 @@ import io.ukehi.internal.raft.InMemoryHardState;
 import io.ukehi.internal.raft.InMemoryLog;
 import io.ukehi.internal.raft.PeerMessage;
 import io.ukehi.internal.raft.RecordingSender;
+import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.raft.Role;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.QueryFailedException;
@@ -107,6 +108,7 @@ class TimerTest
             this.replica = new Replica(
                 new RaftConfig(id, 1, 2, 3), new InMemoryLog(),
                 new InMemoryHardState(), DoubtStore.NONE,
+                SnapshotStore.inMemory(), SnapshotPolicy.BY_HAND,
                 new RecordingSender(id, message -> members.get(message.to() - 1).inbox.add(message)),
                 alarms, new ReplicaLimits(100, 100, 1_000, 0xFFFF_FFFFL, SessionLimits.DEFAULT), this);
             replica.start();

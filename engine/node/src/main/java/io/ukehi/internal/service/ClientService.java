@@ -327,7 +327,7 @@ public final class ClientService implements ClientHandler
             .lowestRulesVersion(raft.rules().lowest())
             .highestRulesVersion(raft.rules().highest())
             .rulesVersionHeld((short)(raft.rules().isHeld() ? 1 : 0))
-            .checkedIndex(replica.checks().verifiedIndex())
+            .checkedIndex(replica.checks().comparedIndex())
             .differentIndex(replica.checks().differentIndex())
             .undecidedIndex(replica.checks().undecidedIndex())
             .differenceCount(replica.checks().stateDifferenceCount())

@@ -521,6 +521,30 @@ class WalCommandTest
         assertTrue(refusal.contains("files from different times: its snapshot is of term 10"), refusal);
     }
 
+    @Test
+    void shouldSayWhatANodeDoesWhenTheSnapshotsOfAShortenedLogAreLost()
+    {
+        try (FileStorage storage = FileStorage.open(directory); SegmentedLog log = open(storage, 55))
+        {
+            log.purgeTo(LAST_INDEX / 2);
+            while (log.isPurging())
+            {
+                log.flush();
+                log.flusher().doWork();
+            }
+            assertTrue(log.firstIndex() > 1);
+        }
+
+        final String refusal = run(0, "wal", "verify", directory.toString(), "--policy", "refuse");
+        assertTrue(refusal.contains("a node would    refuse to start: the log begins with entry"), refusal);
+        final String repair = run(0, "wal", "verify", directory.toString(), "--policy", "truncate");
+        assertTrue(repair.contains("a node would    set its whole log aside"), repair);
+
+        putSnapshot(LAST_INDEX, 9);
+        final String start = run(0, "wal", "verify", directory.toString(), "--policy", "refuse");
+        assertTrue(start.contains("a node would    start with entries"), start);
+    }
+
     private void putSnapshot(final long index, final long term)
     {
         final SnapshotConfig config =

@@ -1,6 +1,5 @@
 package io.ukehi.internal.cli.offline;
 
-import io.ukehi.internal.archive.Archive;
 import io.ukehi.internal.archive.Entries;
 import io.ukehi.internal.archive.Lookahead;
 import io.ukehi.internal.archive.Recording;
@@ -18,8 +17,6 @@ import io.ukehi.internal.segment.LogTail;
 import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.internal.statemachine.CommandLayout;
 import io.ukehi.log.StorageException;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +44,7 @@ record ArchivedState(
     int longestEntry)
 {
     /** Reads all files that the state needs, and so verifies them. */
-    static ArchivedState verify(final Timeline.Range range) throws IOException
+    static ArchivedState verify(final Timeline.Range range, final long newestTerm)
     {
         final Recording.Start start = range.recording().startFor(range.toIndex());
         final SnapshotManifest snapshot = null == start.backup() ? null : start.verify();
@@ -66,7 +63,7 @@ record ArchivedState(
 
         return new ArchivedState(range, start, snapshot, last, lastCommand(range, start),
             lateFailures(start, last.index()),
-            Math.max(last.term(), Archive.newestTermBeside(Path.of(range.timeline().name()))), longest[0]);
+            Math.max(last.term(), newestTerm), longest[0]);
     }
 
     private static String lastCommand(final Timeline.Range range, final Recording.Start start)

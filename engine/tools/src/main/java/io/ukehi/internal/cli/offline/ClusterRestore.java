@@ -9,14 +9,9 @@ import io.ukehi.internal.os.Platform;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.Terms;
 import io.ukehi.internal.replica.MemberDirectory;
-import io.ukehi.internal.replica.SnapshotStart;
 import io.ukehi.internal.settings.NodeAddress;
-import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.internal.snapshot.SnapshotManifest;
-import io.ukehi.internal.snapshot.SnapshotOutput;
-import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.internal.storage.FileStorage;
-import io.ukehi.log.Durability;
 import io.ukehi.log.StorageException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -30,8 +25,6 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.agrona.BitUtil;
-import org.agrona.DirectBuffer;
-import org.agrona.concurrent.SystemNanoClock;
 
 /**
  * Makes data directories of a new cluster from a backup or an archive. Each gets a snapshot with the new members, and a
@@ -43,28 +36,8 @@ import org.agrona.concurrent.SystemNanoClock;
  *
  * @param configuration the members and the identity of the new cluster.
  */
-public record ClusterRestore(List<Group> groups, Configuration configuration)
+public record ClusterRestore(List<GroupRestore> groups, Configuration configuration)
 {
-    /**
-     * What a group begins with.
-     *
-     * @param snapshot null if the group begins with entry 1.
-     * @param archived the entries after the snapshot; null for a backup.
-     */
-    record Group(Recording.Owner owner, Recording.Start start, SnapshotManifest snapshot, ArchivedState archived)
-    {
-        static Group of(final Recording.Start start, final SnapshotManifest snapshot, final ArchivedState archived)
-        {
-            return new Group(null == snapshot ? archived.range().recording().owner() :
-                new Recording.Owner(snapshot.clusterId(), snapshot.groupId()), start, snapshot, archived);
-        }
-
-        long index()
-        {
-            return null == archived ? snapshot.index() : archived.last().index();
-        }
-    }
-
     /**
      * The number of terms that a restore skips. The old cluster had elections after the backup, and its fencing tokens
      * begin with their terms. The tokens of the new cluster must be higher, so that a protected resource accepts them.
@@ -93,7 +66,7 @@ public record ClusterRestore(List<Group> groups, Configuration configuration)
     {
         final Configuration configuration = configurationOf(members, identity);
         return new ClusterRestore(BackupFile.verify(backup).stream()
-            .map(part -> Group.of(Recording.of(part).starts().getFirst(), part.manifest(), null)).toList(),
+            .map(part -> GroupRestore.of(part.manifest(), Recording.of(part).starts().getFirst())).toList(),
             configuration);
     }
 
@@ -121,7 +94,7 @@ public record ClusterRestore(List<Group> groups, Configuration configuration)
         }
 
         return new ClusterRestore(
-            states.stream().map(state -> Group.of(state.start(), state.snapshot(), state)).toList(),
+            states.stream().map(GroupRestore::of).toList(),
             configuration.withIdentity(identity));
     }
 
@@ -144,7 +117,7 @@ public record ClusterRestore(List<Group> groups, Configuration configuration)
     /** Describes the state of each group of a backup. */
     public List<SnapshotManifest> manifests()
     {
-        return groups.stream().map(Group::snapshot).toList();
+        return groups.stream().map(group -> group.snapshot).toList();
     }
 
     /**
@@ -193,84 +166,18 @@ public record ClusterRestore(List<Group> groups, Configuration configuration)
         }
     }
 
-    private void restore(final int memberId, final Path directory, final Group group, final long identity)
+    private void restore(final int memberId, final Path directory, final GroupRestore group, final long identity)
     {
-        final Configuration members = configuration.withIdentity(identity);
         final int longest = Math.max(
             LogConfig.MAX_PAYLOAD_LENGTH_DEFAULT, null == group.archived ? 0 : group.archived.longestEntry());
         final int segmentLength = Math.max(BitUtil.align(longest, SEGMENT_LENGTH / 2) + SEGMENT_LENGTH / 2,
             null == group.archived ? SEGMENT_LENGTH : ArchivePolicy.FILE_LENGTH_DEFAULT);
         try (FileStorage storage = FileStorage.openHidden(directory);
-            FileStorage snapshots = FileStorage.open(directory.resolve(MemberDirectory.SNAPSHOT_DIRECTORY));
-            MemberDirectory member = MemberDirectory.open(
-                storage, group.owner.clusterId(), group.owner.groupId(), memberId,
-                ThreadLocalRandom.current().nextLong() | 1, new LogConfig().segmentLength(segmentLength)
-                    .maxPayloadLength(longest).durability(Durability.EVERY).hasPeers(true).bootId(Platform.bootId()),
-                SystemNanoClock.INSTANCE))
+            FileStorage snapshots = FileStorage.open(directory.resolve(MemberDirectory.SNAPSHOT_DIRECTORY)))
         {
-            try
-            {
-                member.hardState().store(
-                    (null == group.archived ? group.snapshot.term() : group.archived.newestTerm()) + SKIPPED_TERMS, 0);
-                member.cluster().identity(identity);
-                if (null != group.snapshot)
-                {
-                    SnapshotStart.reconcile(fill(snapshots, group.start, group.snapshot.withMembers(
-                        members.succeeding(Configuration.decode(group.snapshot.members())).toBytes())), member.log());
-                }
-                if (null != group.archived)
-                {
-                    group.archived.appendTo(member.log(), members);
-                }
-                member.log().close();
-                member.doubt().clear();
-            }
-            finally
-            {
-                // This does nothing if it was already closed cleanly.
-                member.log().abandon();
-            }
-        }
-    }
-
-    /** Stores the backup as a received snapshot. */
-    private static SnapshotStore fill(
-        final FileStorage storage, final Recording.Start backup, final SnapshotManifest manifest)
-    {
-        final SnapshotStore store = SnapshotStore.open(storage, new SnapshotConfig(
-            manifest.clusterId(), manifest.groupId(), SnapshotConfig.CHUNK_LENGTH_DEFAULT,
-            SnapshotConfig.RETENTION_DEFAULT));
-        final SnapshotOutput output = store.receive(manifest);
-        backup.read(reader ->
-        {
-            for (DirectBuffer chunk = reader.next(); null != chunk; chunk = reader.next())
-            {
-                while (!output.hasRoom())
-                {
-                    work(store, output);
-                }
-                if (!output.put(chunk, 0, chunk.capacity()))
-                {
-                    throw new StorageException(backup.name() + " has changed while it was read");
-                }
-            }
-            return null;
-        });
-        output.finish();
-        while (!output.isDone())
-        {
-            work(store, output);
-        }
-        return store;
-    }
-
-    private static void work(final SnapshotStore store, final SnapshotOutput output)
-    {
-        store.worker().doWork();
-        store.doWork();
-        if (SnapshotOutput.Outcome.DISK_FULL == output.outcome())
-        {
-            throw new StorageException("the disk is full: make room, empty the directory, and repeat this");
+            group.fill(storage, snapshots, memberId, configuration.withIdentity(identity),
+                new LogConfig().segmentLength(segmentLength).maxPayloadLength(longest).bootId(Platform.bootId()),
+                ThreadLocalRandom.current().nextLong() | 1);
         }
     }
 }

@@ -32,7 +32,7 @@ record LogEnd(Configuration members, long index, long term, Point committed, Log
     static LogEnd read(
         final Path directory, final FileStorage storage, final IdentityFile.Identity owner, final long commitIndex)
     {
-        final SnapshotManifest snapshot = QuorumRecovery.newestOf(QuorumRecovery.snapshotsOf(directory, owner));
+        final SnapshotManifest snapshot = StartRehearsal.snapshotOf(directory, owner);
         final LogEnd ofSnapshot = null == snapshot ? new LogEnd(null, 0, 0, new Point(0, 0), null) : new LogEnd(
             Configuration.decode(snapshot.members()), snapshot.index(), snapshot.term(),
             new Point(snapshot.index(), snapshot.clusterTimeNs()), null);

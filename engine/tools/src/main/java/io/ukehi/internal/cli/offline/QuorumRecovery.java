@@ -4,7 +4,6 @@ import io.ukehi.fencing.FencingToken;
 import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.inspect.WalReport;
 import io.ukehi.internal.log.ClusterFile;
-import io.ukehi.internal.log.DoubtFile;
 import io.ukehi.internal.log.HardStateFile;
 import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.log.LogConfig;
@@ -16,13 +15,15 @@ import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.replica.MemberDirectory;
-import io.ukehi.internal.replica.SnapshotStart;
-import io.ukehi.internal.snapshot.SnapshotConfig;
+import io.ukehi.internal.replica.MemberStart;
+import io.ukehi.internal.replica.MissingEntriesException;
 import io.ukehi.internal.snapshot.SnapshotManifest;
-import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.internal.storage.Origin;
 import io.ukehi.internal.storage.ReadOnlyStorage;
+import io.ukehi.internal.storage.ScratchStorage;
+import io.ukehi.internal.storage.Storage;
+import io.ukehi.log.CorruptionPolicy;
 import io.ukehi.log.Durability;
 import io.ukehi.log.StorageException;
 import java.nio.charset.StandardCharsets;
@@ -101,39 +102,28 @@ public final class QuorumRecovery
         final long incarnation,
         final int... voters)
     {
-        final SnapshotStore snapshots = snapshotsOf(directory, owner);
-        final LogConfig config = new LogConfig().hasSnapshots(null != newestOf(snapshots))
-            .snapshotIndex(() -> null == newestOf(snapshots) ? 0 : newestOf(snapshots).index())
-            .durability(Durability.EVERY).hasPeers(true).bootId(Platform.bootId()).logId(owner.logId());
-        try (HardStateFile hardState = HardStateFile.open(storage);
-            SegmentedLog log = SegmentedLog.open(storage, config, SystemNanoClock.INSTANCE))
+        final Path path = directory.resolve(MemberDirectory.SNAPSHOT_DIRECTORY);
+        // This policy never gives up a log, which may be the last one of the cluster.
+        final LogConfig config = new LogConfig().corruptionPolicy(CorruptionPolicy.REFUSE_START)
+            .durability(Durability.EVERY).bootId(Platform.bootId()).mountId(Platform.mountId(directory));
+        try (Storage snapshots = ReadOnlyStorage.isPresent(path) ? FileStorage.open(path) : new ScratchStorage();
+            MemberStart start = new MemberStart(storage, snapshots, owner.memberId(), config,
+                StartRehearsal.configOf(owner)).open(owner.logId(), SystemNanoClock.INSTANCE);
+            SegmentedLog log = start.log())
         {
-            if (null == snapshots ? log.firstIndex() > 1 : SnapshotStart.hasGap(snapshots, log))
-            {
-                throw new StorageException("the log begins with entry " + log.firstIndex() + ", and no intact " +
-                    "snapshot has all before it. Put the snapshot back, use another member, or restore a backup");
-            }
-            if (null != snapshots)
-            {
-                // Otherwise the next start would replace the log, and the new configuration with it.
-                SnapshotStart.reconcile(snapshots, log);
-            }
-            final SnapshotManifest snapshot = newestOf(snapshots);
+            final SnapshotManifest snapshot = start.snapshots().newest();
             final long last = log.lastIndex();
             final boolean isRepeated = last >= log.firstIndex() && isOwnEntry(log.termAt(last - 1), log.lastTerm()) &&
                 last > Math.max(log.recovery().commitIndex(), null == snapshot ? 0 : snapshot.index());
             final Configuration before = newest(snapshot, log, isRepeated ? last - 1 : last);
             final Configuration after = next(before, owner.memberId(), voters);
-
             IdentityFile.incarnation(storage, interimOf(incarnation, owner.memberId()));
-            try (DoubtFile doubt = DoubtFile.open(storage); ClusterFile cluster = ClusterFile.open(storage))
-            {
-                cluster.identity(0);
-                cluster.onOrigin(Origin.of(directory));
-                // A copy waits for all other voters.
-                cluster.isCopy(voters.length > 1);
-                doubt.clear();
-            }
+            final ClusterFile cluster = start.directory().cluster();
+            cluster.identity(0);
+            cluster.onOrigin(Origin.of(directory));
+            // A copy waits for all other voters.
+            cluster.isCopy(voters.length > 1);
+            start.directory().doubt().clear();
             if (isRepeated)
             {
                 log.truncateFrom(last);
@@ -142,12 +132,18 @@ public final class QuorumRecovery
             if (!isRepeated)
             {
                 // The lost members may have led in the stored term without an entry reaching this log.
+                final HardStateFile hardState = start.directory().hardState();
                 hardState.store(
                     Math.max(hardState.term(), log.lastTerm()) + ClusterRestore.SKIPPED_TERMS, owner.memberId());
             }
             final long index = append(log, term, after);
             IdentityFile.incarnation(storage, incarnation);
             return new Result(incarnation, before, index, term);
+        }
+        catch (final MissingEntriesException ex)
+        {
+            throw new StorageException(
+                ex.gap() + ". Put the snapshot back, use another member, or restore a backup", ex);
         }
     }
 
@@ -195,7 +191,7 @@ public final class QuorumRecovery
     /** What an operator who compares the members' last entries must know, if a snapshot is ahead of the log. */
     public static Optional<String> snapshotAhead(final Path directory, final WalReport log)
     {
-        return Optional.ofNullable(log.identity()).map(owner -> newestOf(snapshotsOf(directory, owner)))
+        return Optional.ofNullable(StartRehearsal.snapshotOf(directory, log.identity()))
             .filter(snapshot -> snapshot.index() > log.lastIndex() || snapshot.term() > log.lastTerm())
             .map(snapshot -> "A snapshot replaces this log. So this member's last entry is " + snapshot.index() +
                 " of term " + snapshot.term() + ": compare that with the other members.");
@@ -252,27 +248,6 @@ public final class QuorumRecovery
             }
         }
         return newest;
-    }
-
-    static SnapshotManifest newestOf(final SnapshotStore snapshots)
-    {
-        return null == snapshots ? null : snapshots.newest();
-    }
-
-    /** Only for its manifests, since its files are closed. Null if there is no directory of snapshots. */
-    static SnapshotStore snapshotsOf(final Path directory, final IdentityFile.Identity owner)
-    {
-        final Path path = directory.resolve(MemberDirectory.SNAPSHOT_DIRECTORY);
-        if (!ReadOnlyStorage.isPresent(path))
-        {
-            return null;
-        }
-        try (FileStorage storage = FileStorage.open(path))
-        {
-            return SnapshotStore.open(storage, new SnapshotConfig(
-                owner.clusterId(), owner.groupId(), SnapshotConfig.CHUNK_LENGTH_DEFAULT,
-                SnapshotConfig.RETENTION_DEFAULT));
-        }
     }
 
     private static long append(final SegmentedLog log, final long term, final Configuration configuration)

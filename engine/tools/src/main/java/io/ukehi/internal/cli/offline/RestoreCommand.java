@@ -76,8 +76,8 @@ public final class RestoreCommand implements Callable<Integer>
             ClusterRestore.checkEmpty(wanted);
         }
 
-        final List<Long> indexes = restore.groups().stream().map(ClusterRestore.Group::index).toList();
-        restore.groups().stream().map(ClusterRestore.Group::archived).filter(Objects::nonNull).forEach(
+        final List<Long> indexes = restore.groups().stream().map(GroupRestore::index).toList();
+        restore.groups().stream().map(group -> group.archived).filter(Objects::nonNull).forEach(
             state -> (output.isJson() ? System.err : System.out).println("restoring " + state.describe()));
         if (isDryRun)
         {

@@ -76,7 +76,7 @@ final class RestoreTarget
         final List<ArchivedState> states = new ArrayList<>();
         for (final Timeline.Range range : ranges)
         {
-            states.add(ArchivedState.verify(range));
+            states.add(ArchivedState.verify(range, Archive.newestTermBeside(Path.of(range.timeline().name()))));
         }
 
         return states;

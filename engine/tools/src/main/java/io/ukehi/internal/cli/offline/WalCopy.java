@@ -142,7 +142,7 @@ final class WalCopy
     private Result copyLocked(final boolean mayLeaveOut)
     {
         final WalReport found = WalReader.inspect(source);
-        final SnapshotManifest snapshot = StartRehearsal.snapshotOf(source, found);
+        final SnapshotManifest snapshot = StartRehearsal.snapshotOf(source, found.identity());
         refuseSegmentsBeforeLog(found, snapshot);
         refuseMixedTimes(found, snapshot);
         checkSource(found, mayLeaveOut);

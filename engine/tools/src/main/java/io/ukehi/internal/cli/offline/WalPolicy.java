@@ -3,7 +3,8 @@ package io.ukehi.internal.cli.offline;
 import io.ukehi.internal.inspect.WalReport;
 import io.ukehi.internal.log.DoubtFile;
 import io.ukehi.internal.log.RecoveryReport;
-import io.ukehi.internal.os.Platform;
+import io.ukehi.internal.replica.MemberStart;
+import io.ukehi.internal.replica.MissingEntriesException;
 import io.ukehi.log.CorruptionException;
 import io.ukehi.log.CorruptionPolicy;
 import io.ukehi.log.StorageException;
@@ -53,9 +54,9 @@ final class WalPolicy
         }
         try
         {
-            describe(StartRehearsal.of(directory, found, policy, Platform.bootId()), out);
+            describe(StartRehearsal.of(directory, found, policy), out);
         }
-        catch (final CorruptionException ex)
+        catch (final CorruptionException | MissingEntriesException ex)
         {
             out.println("a node would    refuse to start: " + ex.getMessage());
         }
@@ -65,7 +66,26 @@ final class WalPolicy
         }
     }
 
-    private void describe(final RecoveryReport start, final PrintStream out)
+    private static void describe(final MemberStart start, final PrintStream out)
+    {
+        if (start.isLogGivenUp())
+        {
+            out.println("a node would    set its whole log aside, because no intact snapshot has the entries before " +
+                start.recovery().firstIndex());
+            out.println("                neither vote nor count before its leader has sent the state again");
+        }
+        else
+        {
+            describe(start.recovery(), out);
+        }
+        start.snapshots().damaged().forEach(name -> out.println("                set the damaged " + name + " aside"));
+        if (start.isLogGivenUp() || null != start.recovery().fault())
+        {
+            out.println("                refuse to start, under every policy, if it has no peers");
+        }
+    }
+
+    private static void describe(final RecoveryReport start, final PrintStream out)
     {
         out.println("a node would    start with entries " + (start.lastIndex() < start.firstIndex() ? "none" :
             start.firstIndex() + " to " + start.lastIndex()));
@@ -84,10 +104,6 @@ final class WalPolicy
             out.println("                be in doubt (" + start.doubtReason() + ") and neither vote nor count " +
                 "before it has caught up with its leader" + (DoubtFile.UNBOUNDED == start.doubtfulTo() ? "" :
                 ", at most to entry " + start.doubtfulTo()));
-        }
-        if (null != start.fault())
-        {
-            out.println("                refuse to start, under every policy, if it has no peers");
         }
     }
 }

@@ -1,0 +1,347 @@
+package io.ukehi.sim;
+
+import io.ukehi.fencing.FencingToken;
+import io.ukehi.internal.archive.ArchivePolicy;
+import io.ukehi.internal.archive.History;
+import io.ukehi.internal.archive.Moment;
+import io.ukehi.internal.archive.Recording;
+import io.ukehi.internal.archive.Timeline;
+import io.ukehi.internal.checks.CheckPolicy;
+import io.ukehi.internal.cli.offline.GroupRestore;
+import io.ukehi.internal.cli.offline.GroupRestore;
+import io.ukehi.internal.consensus.RaftConfig;
+import io.ukehi.internal.log.LogConfig;
+import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.replica.ReplicaLimits;
+import io.ukehi.internal.replica.SnapshotPolicy;
+import io.ukehi.internal.snapshot.BackupSource;
+import io.ukehi.internal.snapshot.SnapshotConfig;
+import io.ukehi.internal.snapshot.SnapshotHold;
+import io.ukehi.statemachine.CommandHeader;
+import io.ukehi.statemachine.ForwardingStateMachine;
+import io.ukehi.statemachine.SessionEnd;
+import io.ukehi.statemachine.StateMachine;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/**
+ * What every simulated cluster must still be able to do when its faults have healed. This check takes over the members'
+ * disks, and starts the members without any setting of an operator. It then replaces a member from an empty disk,
+ * restarts all members, and restores the cluster from its archive or from a backup.
+ * <p>
+ * After each step all members must have the state with which the simulation has ended. The simulation has held that
+ * state against the acknowledged results, so each step keeps these too.
+ */
+final class FinalCheck extends SteppedCluster<FinalCheck.Member>
+{
+    private static final int PATIENCE_STEPS = 20_000;
+    private static final int MAX_REPLY_LENGTH = LongReplies.MAX_LENGTH;
+    private static final ArchivePolicy KEEP_ALL = new ArchivePolicy(0, 0, 1L << 30, 64 * 1024);
+
+    /** The program that the cluster runs. */
+    interface Program<S extends StateMachine>
+    {
+        S newMachine();
+
+        /** A hash of the state, also if the engine gets no digest. */
+        long stateOf(S machine);
+
+        /** Called before the engine calls the state machine of a member. */
+        default void onTurn(final RunningMember member)
+        {
+        }
+    }
+
+    /** Null if the cluster has no archive. */
+    SimArchive archive;
+    SnapshotPolicy policy = SnapshotPolicy.BY_HAND;
+    private final Program<?> program;
+    private final Supplier<LogConfig> logConfig;
+    private final SnapshotConfig snapshotConfig;
+    private final long capacity;
+    private long state;
+    /** The last entry that the simulation has applied. */
+    private long endIndex;
+    /** Whether a timer has fired or a session has expired since the last step, which may have changed the state. */
+    private boolean hasChanged;
+
+    /** @param capacity of a new disk. */
+    FinalCheck(
+        final long seed,
+        final Program<?> program,
+        final Supplier<LogConfig> logConfig,
+        final SnapshotConfig snapshotConfig,
+        final long capacity)
+    {
+        super(seed, 14, 25 * SimSettings.MS);
+        this.program = program;
+        this.logConfig = logConfig;
+        this.snapshotConfig = snapshotConfig;
+        this.capacity = capacity;
+    }
+
+    /**
+     * Ends the members of a small simulation, and checks what they leave.
+     *
+     * @param archive null if the cluster has none.
+     * @param state   as {@link Program#stateOf} gives it for the members that are up to date.
+     */
+    static void after(
+        final SteppedCluster<?> cluster, final Program<?> program, final SimArchive archive, final long state)
+    {
+        cluster.await(() -> null != cluster.settledMembers(), PATIENCE_STEPS, "a member leads at the end");
+        final SteppedMember leader = cluster.leader();
+        final Configuration voters = cluster.settledMembers();
+        final long index = leader.replica.raft().commitIndex();
+        final FinalCheck check =
+            new FinalCheck(cluster.seed, program, leader::logConfig, leader.snapshotConfig(), leader.disk.capacity());
+        check.startNs = cluster.timeNs();
+        check.policy = leader.policy();
+        check.archive = null == archive ? null : archive.copy();
+        for (final SteppedMember member : cluster.members)
+        {
+            member.end(false, SteppedMember.NEVER);
+            if (voters.isMember(member.id))
+            {
+                check.takeOver(member.id, member.disk, member.bootId);
+            }
+        }
+        check.run(index, state);
+    }
+
+    /** Adds a stopped member. */
+    void takeOver(final int id, final SimDisk disk, final long bootId)
+    {
+        final Member member = add(id);
+        member.disk = disk;
+        member.bootId = bootId;
+    }
+
+    private Member add(final int id)
+    {
+        final Member member = new Member(id);
+        member.disk.capacity(capacity);
+        member.startDueNs = 0;
+        members.add(member);
+        return member;
+    }
+
+    /**
+     * @param index    of the last committed entry.
+     * @param expected the state after that entry.
+     * @throws Violation with the story of this check.
+     */
+    void run(final long index, final long expected)
+    {
+        endIndex = index;
+        state = expected;
+        try
+        {
+            run();
+        }
+        catch (final Violation violation)
+        {
+            throw new Violation(violation.getMessage() + "\n" + describe(), violation.getCause());
+        }
+    }
+
+    @Override
+    String settings()
+    {
+        return "the final check";
+    }
+
+    @Override
+    void play() throws IOException
+    {
+        compare("a start without settings");
+        replace();
+        compare("a member is replaced");
+        members.forEach(member -> member.end(false, random.nextLong(8 * stepNs)));
+        compare("all members restart");
+        restore(null == archive ? fromBackup() : fromArchive());
+        compare("a restore");
+    }
+
+    private void compare(final String step)
+    {
+        await(this::isLevel, PATIENCE_STEPS, "the final check: all members are up to date after " + step);
+        final Member leader = leader();
+        state = hasChanged ? leader.state.getAsLong() : state;
+        hasChanged = false;
+        endIndex = leader.replica.appliedIndex();
+        for (final Member member : members)
+        {
+            Violation.check(state == member.state.getAsLong() &&
+                leader.replica.timerCount() == member.replica.timerCount() &&
+                leader.replica.keys().count() == member.replica.keys().count() &&
+                leader.replica.sessions().count() == member.replica.sessions().count(),
+                "the final check: the state is the same after " + step, member.id, endIndex);
+        }
+        say("all members have the state after " + step);
+    }
+
+    private boolean isLevel()
+    {
+        return null != settledMembers() && members.stream().allMatch(member -> member.isLevelWith(leader()));
+    }
+
+    /** A machine has lost its disk, unless the others could not go on without it. */
+    private void replace()
+    {
+        final int[] voters = settledMembers().voters();
+        final int oldId = voters[random.nextInt(voters.length)];
+        final int id = members.stream().mapToInt(member -> member.id).max().orElseThrow() + 1;
+        say("member " + id + " replaces member " + oldId);
+        final Member old = members.stream().filter(member -> oldId == member.id).findAny().orElseThrow();
+        if (voters.length > 2)
+        {
+            old.end(true, SteppedMember.NEVER);
+        }
+        add(id);
+        order(raft -> raft.reconfigure(raft.configuration().replace(oldId, id, SteppedMember.addressOf(id))),
+            now -> now.isVoter(id) && !now.isMember(oldId), PATIENCE_STEPS, "the final check: a member is replaced");
+        old.stopReplica();
+        members.remove(old);
+    }
+
+    private GroupRestore fromBackup() throws IOException
+    {
+        final Member member = members.get(random.nextInt(members.size()));
+        await(() -> member.replica.snapshotIndex() >= endIndex ||
+            member.replica.snapshotTakenBytes() < 0 && !member.replica.takeSnapshot(), PATIENCE_STEPS,
+            "the final check: a member takes a snapshot for a backup");
+        final SnapshotHold hold = member.replica.holdSnapshot();
+        try (BackupSource source = new BackupSource(member.files(), hold))
+        {
+            final byte[] bytes = source.readAllBytes();
+            return GroupRestore.of(hold.manifest(), new Recording.Start(hold.manifest().index(),
+                hold.manifest().clusterTimeNs(), "the backup", () -> new ByteArrayInputStream(bytes), null));
+        }
+    }
+
+    private GroupRestore fromArchive() throws IOException
+    {
+        await(() -> members.stream().allMatch(member -> member.link.end.last() >= endIndex &&
+            null == member.link.hold && member.link.wantedAfter < 0), PATIENCE_STEPS,
+            "the final check: the archive gets the last entry");
+        final Timeline timeline =
+            new History(archive, "%016x".formatted(leader().link.identity)).contents().timeline();
+        return GroupRestore.of(Timeline.find(List.of(timeline), Moment.LATEST, Moment.LATEST), 0);
+    }
+
+    private void restore(final GroupRestore restore)
+    {
+        say("the cluster is restored");
+        beginCluster(random.nextLong() >>> 1 | 1);
+        final int[] ids = IntStream.rangeClosed(1, random.between(1, 3)).toArray();
+        for (final int id : ids)
+        {
+            final Member member = add(id);
+            // The disk for a restore must hold the archive's log since its snapshot, which may be long.
+            member.disk.capacity(SimDisk.UNBOUNDED);
+            restore.fill(member.disk, member.disk, id, Configuration.ofVoters(ids).withIdentity(identity),
+                logConfig.get().bootId(member.bootId), random.nextLong() | 1);
+            member.disk = member.disk.handOver();
+        }
+    }
+
+    /** A member with the default timeouts, and with room for all that any simulation has agreed on. */
+    final class Member extends SteppedMember
+    {
+        private LongSupplier state;
+
+        private Member(final int id)
+        {
+            super(FinalCheck.this, id, FinalCheck.this.random.split(id));
+        }
+
+        @Override
+        LogConfig logConfig()
+        {
+            return logConfig.get().hasPeers(true);
+        }
+
+        @Override
+        SnapshotConfig snapshotConfig()
+        {
+            return snapshotConfig;
+        }
+
+        @Override
+        RaftConfig raftConfig()
+        {
+            return new RaftConfig(id);
+        }
+
+        @Override
+        SnapshotPolicy policy()
+        {
+            return policy;
+        }
+
+        @Override
+        ReplicaLimits limits()
+        {
+            return new ReplicaLimits(256, 64, MAX_REPLY_LENGTH, FencingToken.MAX_PART, SESSIONS, 1024, 1024)
+                .with(CheckPolicy.every(1000 * SimSettings.MS));
+        }
+
+        @Override
+        StateMachine newMachine()
+        {
+            return watched(program);
+        }
+
+        private <S extends StateMachine> StateMachine watched(final Program<S> ofCluster)
+        {
+            final S machine = ofCluster.newMachine();
+            state = () -> ofCluster.stateOf(machine);
+            return new ForwardingStateMachine(machine)
+            {
+                @Override
+                public void onTimer(final CommandHeader header, final long timerId)
+                {
+                    hasChanged |= header.index() > endIndex;
+                    super.onTimer(header, timerId);
+                }
+
+                @Override
+                public void onSessionClosed(final long sessionId, final long clusterTimeNs, final SessionEnd reason)
+                {
+                    hasChanged |= replica.appliedIndex() >= endIndex;
+                    super.onSessionClosed(sessionId, clusterTimeNs, reason);
+                }
+            };
+        }
+
+        @Override
+        void beforeStart()
+        {
+            if (null != archive)
+            {
+                archiveTo(archive, KEEP_ALL, error -> say(error.getMessage()));
+            }
+        }
+
+        @Override
+        void beforeWork()
+        {
+            program.onTurn(this);
+        }
+
+        @Override
+        void runHelpers()
+        {
+            super.runHelpers();
+            for (int left = null == archiver ? 0 : 16; left > 0 && archiver.doWork(timeNs()) > 0;)
+            {
+                left--;
+            }
+        }
+    }
+}

@@ -1,0 +1,204 @@
+package io.ukehi.sim;
+
+import io.ukehi.fencing.FencingToken;
+import io.ukehi.internal.checks.CheckPolicy;
+import io.ukehi.internal.checks.EntryRange;
+import io.ukehi.internal.consensus.Raft;
+import io.ukehi.internal.consensus.RaftConfig;
+import io.ukehi.internal.log.LogConfig;
+import io.ukehi.internal.replica.ReplicaLimits;
+import io.ukehi.internal.replica.SnapshotPolicy;
+import io.ukehi.internal.snapshot.SnapshotConfig;
+import io.ukehi.internal.statemachine.EntryHeader;
+import io.ukehi.internal.statemachine.SessionState;
+import io.ukehi.internal.statemachine.SkippedCall;
+import io.ukehi.log.Durability;
+import io.ukehi.statemachine.StateMachine;
+import io.ukehi.statemachine.StateMachineException;
+import org.agrona.DirectBuffer;
+
+/** A member of {@link Procedures}, with the build and the settings that its operator has chosen. */
+final class ProcedureMember extends SteppedMember
+{
+    /** What the next start uses. */
+    Accounts.Build build;
+    EntryRange accepted = EntryRange.NONE;
+    String skipped = "";
+    /** Of the present or the last run. */
+    Accounts.Build runningBuild;
+    Accounts accounts;
+    /** The highest index that any run has applied, and the state after it. */
+    long highestIndex;
+    Lineage highestState = Lineage.EMPTY;
+    /** Whether the member has been without doubt, and has not lost any data since. */
+    boolean isWhole;
+    /** Whether the manual allows that this member stops with the right build, and has to be replaced. */
+    boolean mayDiffer;
+    boolean needsReplacement;
+    private final Procedures world;
+    private long installedIndex;
+    /** The term in which this run has last installed a snapshot, and the step at which it began to receive that. */
+    private long installedTerm;
+    private int installedBeginStep;
+    private int idleStep;
+
+    ProcedureMember(final Procedures world, final int id, final Accounts.Build build)
+    {
+        super(world, id, world.random.split(id));
+        this.world = world;
+        this.build = build;
+        disk.capacity(world.capacity);
+        startDueNs = 0;
+    }
+
+    @Override
+    LogConfig logConfig()
+    {
+        return new LogConfig().segmentLength(Procedures.SEGMENT).pageLength(1024).maxPayloadLength(1024)
+            .allocationSliceLength(Procedures.SEGMENT).corruptionPolicy(world.corruptionPolicy)
+            .durability(world.has(Feature.ASYNC) ? Durability.ASYNC : Durability.BATCH)
+            .isMapped(random.nextBoolean());
+    }
+
+    @Override
+    SnapshotConfig snapshotConfig()
+    {
+        return new SnapshotConfig(0, 0, 512, SnapshotConfig.RETENTION_DEFAULT, false);
+    }
+
+    @Override
+    RaftConfig raftConfig()
+    {
+        final RaftConfig config = UpgradeMember.quick(raftConfigOf(world.founders));
+        config.maxAppendBytes = 2048;
+        config.maxInflightMessages = 4;
+        config.snapshotBytesPerSecond = world.has(Feature.SLOW_TRANSFERS) ? 6_000 : config.snapshotBytesPerSecond;
+        return config;
+    }
+
+    @Override
+    SnapshotPolicy policy()
+    {
+        return world.policy;
+    }
+
+    @Override
+    ReplicaLimits limits()
+    {
+        return new ReplicaLimits(random.between(4, 24), 64, 64, FencingToken.MAX_PART, SESSIONS, 1024, 64 * 1024)
+            .with(new CheckPolicy(world.checkIntervalNs, accepted, SkippedCall.parse(skipped), () -> 0));
+    }
+
+    @Override
+    StateMachine newMachine()
+    {
+        world.say("member " + id + " has " + build + (EntryRange.NONE == accepted ? "" : ", " + accepted) +
+            " " + skipped);
+        runningBuild = build;
+        accounts = new Accounts(world, build);
+        return accounts.new Wrapper();
+    }
+
+    @Override
+    void beforeStart()
+    {
+        installedIndex = 0;
+        installedTerm = 0;
+        idleStep = 0;
+        if (null != world.archive)
+        {
+            archiveTo(world.archive, Procedures.ARCHIVE, error -> world.say(error.getMessage()));
+        }
+    }
+
+    @Override
+    void act()
+    {
+        if (isLeader())
+        {
+            world.holders.act(this);
+        }
+    }
+
+    @Override
+    void runHelpers()
+    {
+        isWhole |= isReady() && 0 == replica.raft().doubtfulTo() && replica.raft().leaderId() > 0;
+        if (replica.appliedIndex() > highestIndex && replica.snapshotLoadedPercent() < 0)
+        {
+            highestIndex = replica.appliedIndex();
+            highestState = accounts.lineage();
+        }
+        checkTransfers();
+        super.runHelpers();
+        if (null != archiver)
+        {
+            archiver.doWork(world.timeNs());
+        }
+    }
+
+    /** The link is faster than the load, so the log after a snapshot brings a member closer. */
+    private void checkTransfers()
+    {
+        final Raft raft = replica.raft();
+        if (raft.installedSnapshotIndex() > installedIndex)
+        {
+            Violation.check(raft.term() != installedTerm || installedBeginStep <= world.weather.lastStormStep ||
+                world.has(Feature.TIGHT_DISKS), "one snapshot is enough for a member that comes closer", id,
+                raft.installedSnapshotIndex());
+            installedIndex = raft.installedSnapshotIndex();
+            installedTerm = raft.term();
+            installedBeginStep = idleStep;
+            world.onUsed(Feature.SLOW_TRANSFERS);
+        }
+        idleStep = replica.snapshotReceivedPercent() < 0 ? world.steps : idleStep;
+    }
+
+    @Override
+    void onStopped(final RuntimeException stop)
+    {
+        world.operator.onStopped(this, stop);
+    }
+
+    @Override
+    public void onCommitted(
+        final EntryHeader header, final DirectBuffer reply, final int offset, final int length,
+        final boolean isProposedHere)
+    {
+        if (isProposedHere)
+        {
+            world.holders.onApplied(header, reply.getByte(offset));
+        }
+    }
+
+    @Override
+    public void onRepeated(final SessionState session, final long sequence)
+    {
+        world.holders.onRepeated(session, sequence);
+    }
+
+    @Override
+    public void onCallFailed(final StateMachineException exception)
+    {
+        world.onUsed(Feature.FAILS_ALONE);
+    }
+
+    @Override
+    public void onCallSkipped(final long index)
+    {
+        if (!skipped.isEmpty())
+        {
+            world.onUsed(Feature.SKIP);
+        }
+    }
+
+    @Override
+    public void onStatesDiffer(final String message)
+    {
+        world.say(message);
+        if (message.contains("ukehi.check.accept names"))
+        {
+            world.onUsed(Feature.ACCEPT);
+        }
+    }
+}

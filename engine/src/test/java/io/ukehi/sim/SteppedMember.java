@@ -1,0 +1,381 @@
+package io.ukehi.sim;
+
+import io.ukehi.internal.archive.ArchiveDirectory;
+import io.ukehi.internal.archive.ArchiveLink;
+import io.ukehi.internal.archive.ArchivePolicy;
+import io.ukehi.internal.archive.Archiver;
+import io.ukehi.internal.consensus.RaftConfig;
+import io.ukehi.internal.log.LogConfig;
+import io.ukehi.internal.log.SegmentedLog;
+import io.ukehi.internal.raft.ClusterListener;
+import io.ukehi.internal.raft.DifferentStateException;
+import io.ukehi.internal.replica.MemberStart;
+import io.ukehi.internal.replica.Replica;
+import io.ukehi.internal.replica.ReplicaLimits;
+import io.ukehi.internal.replica.ReplicaListener;
+import io.ukehi.internal.replica.SessionLimits;
+import io.ukehi.internal.replica.SnapshotPolicy;
+import io.ukehi.internal.snapshot.BackupSource;
+import io.ukehi.internal.snapshot.SnapshotConfig;
+import io.ukehi.internal.snapshot.SnapshotStore;
+import io.ukehi.internal.statemachine.EntryHeader;
+import io.ukehi.internal.transport.DropCounters;
+import io.ukehi.internal.transport.PeerAdapter;
+import io.ukehi.internal.transport.PeerLink;
+import io.ukehi.internal.transport.PeerPublisher;
+import io.ukehi.log.StorageException;
+import io.ukehi.raft.Role;
+import io.ukehi.sim.SimDiskFaults.Fate;
+import io.ukehi.sim.SimDiskFaults.Operation;
+import io.ukehi.statemachine.StateMachine;
+import io.ukehi.statemachine.StateMachineException;
+import io.ukehi.statemachine.UnknownRulesException;
+import java.io.ByteArrayInputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.agrona.DirectBuffer;
+import org.agrona.ErrorHandler;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * A member of a {@link SteppedCluster} over all its runs: a disk, an inbox, and perhaps a running replica. It starts as
+ * a node does. A subclass gives the settings and the state machine of each start, and adds its own rules.
+ */
+abstract class SteppedMember implements RunningMember, ReplicaListener, PeerLink, SimDiskFaults
+{
+    static final int MAX_ID = 32;
+    static final SessionLimits SESSIONS = new SessionLimits(4, 1_000_000 * SimSettings.MS, 4, 1024, 1024);
+    static final long NEVER = Long.MAX_VALUE / 2;
+
+    private record Letter(byte[] bytes, int dueStep)
+    {
+    }
+
+    final int id;
+    final SimRandom random;
+    /** Null while the member is down. */
+    Replica replica;
+    SimDisk disk = new SimDisk();
+    SegmentedLog log;
+    SnapshotStore store;
+    /** Null unless the member has an archive. */
+    ArchiveLink link;
+    Archiver archiver;
+    long bootId = 1;
+    /** When the member starts if it is down. */
+    long startDueNs = NEVER;
+    /** The power fails after so many more operations of the disk; negative if it does not. */
+    int operationsLeft = -1;
+    private final SteppedCluster<?> cluster;
+    private final List<Letter> inbox = new ArrayList<>();
+    private RaftConfig config;
+    private PeerAdapter adapter;
+    private long introductionDueNs;
+    private long commitIndex;
+    /** The last committed entry that this member has had durably. */
+    private long owedIndex;
+
+    SteppedMember(final SteppedCluster<?> cluster, final int id, final SimRandom random)
+    {
+        this.cluster = cluster;
+        this.id = id;
+        this.random = random;
+    }
+
+    /** Without the boot id. */
+    abstract LogConfig logConfig();
+
+    abstract SnapshotConfig snapshotConfig();
+
+    /** With the members of the settings. */
+    abstract RaftConfig raftConfig();
+
+    abstract SnapshotPolicy policy();
+
+    abstract ReplicaLimits limits();
+
+    /** Called when {@link #log} and {@link #store} are open. */
+    abstract StateMachine newMachine();
+
+    /** Called when the replica exists, and has not started yet. */
+    void beforeStart()
+    {
+    }
+
+    /** Called in each cycle after the messages, unless the member replays its log. */
+    void act()
+    {
+    }
+
+    void afterMessage()
+    {
+    }
+
+    /** Called in each cycle before the replica applies entries. */
+    void beforeWork()
+    {
+    }
+
+    /** Called after each cycle. The log's disk is quick, so it is done before the next one. */
+    void runHelpers()
+    {
+        int workCount;
+        do
+        {
+            workCount = log.flusher().doWork() + store.worker().doWork();
+        }
+        while (workCount > 0 && !log.isFull());
+    }
+
+    /** The member has stopped by itself, with a message for the operator. */
+    void onStopped(final RuntimeException stop)
+    {
+        throw stop;
+    }
+
+    /** The settings of a founder of a cluster with so many voters, or of a member that joins if its id is higher. */
+    final RaftConfig raftConfigOf(final int founders)
+    {
+        return id > founders ? new RaftConfig(id) : new RaftConfig(id, IntStream.rangeClosed(1, founders).toArray());
+    }
+
+    final void start()
+    {
+        startDueNs = NEVER;
+        final SnapshotConfig owner = snapshotConfig();
+        final MemberStart start = new MemberStart(disk.faults(this), disk, id, logConfig().bootId(bootId), owner)
+            .open(random.nextLong() | 1, cluster::timeNs);
+        log = start.log();
+        store = start.snapshots();
+        Violation.check(Math.max(log.lastIndex(), start.directory().doubt().doubtfulTo()) >= owedIndex,
+            "what was durable is there after a restart, or in doubt", id, owedIndex);
+        config = start.recover(raftConfig());
+        config.randomSeed = random.nextLong();
+        config.runId = random.nextLong() | 1;
+        config.newIdentity = cluster.identity;
+        config.address = addressOf(id);
+        replica = new Replica(config, log, start.directory().hardState(), start.directory().doubt(), store, policy(),
+            new PeerPublisher(owner.clusterId(), owner.groupId(), id, this), newMachine(), limits(), this)
+            .cluster(start.directory().cluster(), ClusterListener.NOBODY);
+        adapter = new PeerAdapter(owner.clusterId(), owner.groupId(), id, IntStream.rangeClosed(1, MAX_ID).toArray(),
+            replica.raft(), new DropCounters()).introductions(replica.raft()::onIntroduction);
+        introductionDueNs = 0;
+        commitIndex = 0;
+        beforeStart();
+        replica.start();
+        cluster.say(this + " starts" + (start.isLogGivenUp() ? " without its log" : ""));
+    }
+
+    static String addressOf(final int memberId)
+    {
+        return "member:" + memberId;
+    }
+
+    /** Gives this run an archiver, which the subclass runs. To be called in {@link #beforeStart()}. */
+    final void archiveTo(final ArchiveDirectory archive, final ArchivePolicy policy, final ErrorHandler errors)
+    {
+        final SnapshotConfig owner = store.config();
+        link = new ArchiveLink();
+        archiver = new Archiver(
+            new Archiver.Member(owner.clusterId(), owner.groupId(), 1, id, config.runId, disk, files()),
+            archive, policy, link, errors);
+        replica.archive(link, policy.backlogLength());
+    }
+
+    /** Reads the files of this run. */
+    final BackupSource.Files files()
+    {
+        final SimDisk own = disk;
+        return name -> new ByteArrayInputStream(own.exists(name) ? own.contents(name) : new byte[0]);
+    }
+
+    /** Ends the run, if there is one. The next one begins after a pause, which may be {@link #NEVER}. */
+    final void end(final boolean isPowerCut, final long pauseNs)
+    {
+        cluster.say(this + (isPowerCut ? " loses power" : " ends"));
+        operationsLeft = -1;
+        stopReplica();
+        bootId += isPowerCut ? 1 : 0;
+        disk = isPowerCut ? disk.handOverAfterPowerCut(random) : disk.handOver();
+        startDueNs = cluster.timeNs() + pauseNs;
+    }
+
+    /** Frees the state machine's memory. */
+    final void stopReplica()
+    {
+        if (null != replica)
+        {
+            replica.stop();
+            replica = null;
+        }
+    }
+
+    /** Starts the member if that is due, and runs a cycle with the messages that have arrived. */
+    final void step()
+    {
+        try
+        {
+            if (null == replica && cluster.timeNs() >= startDueNs)
+            {
+                start();
+            }
+            if (null != replica)
+            {
+                cycle();
+            }
+        }
+        catch (final DifferentStateException | StateMachineException | UnknownRulesException stop)
+        {
+            cluster.say(stop.getMessage());
+            if (!disk.isOff())
+            {
+                onStopped(stop);
+            }
+        }
+        catch (final StorageException | SimDisk.PowerCut failure)
+        {
+            if (!disk.isOff())
+            {
+                cluster.say(failure.getMessage());
+                onStopped(failure);
+            }
+        }
+        inbox.removeIf(letter -> letter.dueStep <= cluster.steps);
+        if (disk.isOff())
+        {
+            end(true, random.nextLong(24 * cluster.stepNs));
+        }
+    }
+
+    private void cycle()
+    {
+        replica.onCycle(cluster.timeNs(), cluster.timeNs());
+        if (isReady())
+        {
+            talk();
+            act();
+        }
+        beforeWork();
+        replica.doWork();
+        final long index = replica.raft().commitIndex();
+        if (index > commitIndex && index >= log.firstIndex())
+        {
+            commitIndex = index;
+            cluster.onCommitted(id, index, log.frameCrcAt(index));
+        }
+        owedIndex = Math.max(owedIndex, Math.min(index, log.durableIndex()));
+        runHelpers();
+    }
+
+    private void talk()
+    {
+        for (final Letter letter : inbox)
+        {
+            if (letter.dueStep <= cluster.steps)
+            {
+                adapter.onMessage(new UnsafeBuffer(letter.bytes), 0, letter.bytes.length);
+                afterMessage();
+            }
+        }
+        if (cluster.timeNs() >= introductionDueNs)
+        {
+            introductionDueNs = cluster.timeNs() + Math.min(config.introductionIntervalNs, 10 * cluster.stepNs);
+            cluster.members.stream().filter(other -> id != other.id)
+                .forEach(other -> replica.raft().introduce(other.id));
+        }
+        if (isLeader())
+        {
+            cluster.onLeading(replica.raft());
+        }
+    }
+
+    final void post(final byte[] message, final int dueStep)
+    {
+        inbox.add(new Letter(message, dueStep));
+    }
+
+    final boolean isReady()
+    {
+        return null != replica && !replica.isRecovering();
+    }
+
+    final boolean isLeader()
+    {
+        return isReady() && Role.LEADER == replica.raft().role();
+    }
+
+    /** Whether the member counts, has nothing to do, and has applied the whole log of the leader. */
+    final boolean isLevelWith(final SteppedMember leader)
+    {
+        return isReady() && replica.isQuiet() && 0 == replica.raft().doubtfulTo() &&
+            replica.raft().leaderId() == leader.id && replica.appliedIndex() == leader.log.lastIndex() &&
+            !replica.checks().isInQuestion();
+    }
+
+    @Override
+    public final int id()
+    {
+        return id;
+    }
+
+    @Override
+    public final Replica replica()
+    {
+        return replica;
+    }
+
+    @Override
+    public Fate before(final Operation operation, final String name, final long number)
+    {
+        return 0 == operationsLeft-- ? Fate.POWER_CUT : Fate.DONE;
+    }
+
+    @Override
+    public final boolean offer(
+        final int toId, final Lane lane, final DirectBuffer header, final int headerOffset, final int headerLength,
+        final DirectBuffer body, final int bodyOffset, final int bodyLength)
+    {
+        final byte[] message = new byte[headerLength + bodyLength];
+        header.getBytes(headerOffset, message, 0, headerLength);
+        if (bodyLength > 0)
+        {
+            body.getBytes(bodyOffset, message, headerLength, bodyLength);
+        }
+        cluster.send(id, Math.abs(toId), message);
+        return true;
+    }
+
+    @Override
+    public final void onRoleChange(final Role role, final long term, final int leaderId)
+    {
+        if (Role.LEADER == role)
+        {
+            cluster.say(toString());
+            cluster.onElected(id, term);
+        }
+    }
+
+    @Override
+    public void onCommitted(
+        final EntryHeader header, final DirectBuffer reply, final int offset, final int length,
+        final boolean isProposedHere)
+    {
+    }
+
+    @Override
+    public final void onRefused(final int fromId, final String reason)
+    {
+        throw cluster.fail(new Violation("correct nodes refuse nothing of one another (" + reason + "): node " + id));
+    }
+
+    @Override
+    public String toString()
+    {
+        return "member " + id + (null == replica ? " (down)" : " (" + replica.raft().role() + ", term " +
+            replica.raft().term() + (0 == replica.raft().doubtfulTo() ? "" : ", in doubt") + ", log " +
+            log.firstIndex() + "-" + log.lastIndex() + ", commit " + replica.raft().commitIndex() + ", applied " +
+            replica.appliedIndex() + ", verified " + replica.checks().verifiedIndex() + ", snapshot " +
+            replica.snapshotIndex() + ", " + disk.allocated() + " bytes)");
+    }
+}
