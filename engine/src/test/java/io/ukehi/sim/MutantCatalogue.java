@@ -428,7 +428,7 @@ final class MutantCatalogue
     private static void leaving()
     {
         add(38, "a newcomer votes before it has caught up", "internal/consensus/Reconfiguration",
-            "if (0 != roundEnd[i] && !hasCaughtUp(i))", "if (false)");
+            "if (!mayVote(i))", "if (false)");
         add(39, "a leader that votes no longer goes on", "internal/consensus/Leadership",
             "if (changes.isRemoved())", "if (false)");
         add(23, "nothing is known of a member who was one before in this term", "internal/consensus/Replicators",

@@ -77,7 +77,8 @@ class ViolationReportTest
 
     private static MutantHunt.Result hunt(final Mutant mutant) throws Exception
     {
-        final MutantHunt.Result found = MutantHunt.hunt(mutant, MutantHunt.bases(1, 1), 1_000, EVENTS);
+        final MutantHunt.Result found =
+            MutantHunt.hunt(mutant, MutantHunt.bases(1, 1), 1_000, EVENTS, new SearchTime());
         assertTrue(found.isFound());
         return found;
     }

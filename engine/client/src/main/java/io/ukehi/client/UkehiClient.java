@@ -793,8 +793,8 @@ public final class UkehiClient implements AutoCloseable
     }
 
     /**
-     * Removes a member, which may be the leader. Returns {@link AdminOutcome#NO_SUCH_MEMBER} if there is none with this
-     * id.
+     * Removes a member, which may be the leader. The removal of a former member succeeds again. Returns
+     * {@link AdminOutcome#NO_SUCH_MEMBER} if the leader has never known a member with this id.
      */
     public AdminAnswer removeMember(final int memberId, final Duration timeout)
     {

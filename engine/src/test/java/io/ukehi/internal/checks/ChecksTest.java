@@ -441,10 +441,15 @@ class ChecksTest extends ThreeMembers
     }
 
     @Test
-    void shouldAppendNoCheckWithoutADigest()
+    void shouldRecordWhatAMajorityHasAppliedWithoutADigest()
     {
-        begin(() -> plain(new Build(), -1));
-        assertEquals(0, load(5, 1000));
+        begin(() -> plain(new Build().stopping(), -1));
+        final long index = send("pay");
+        assertTrue(one.replica.checks().verifiedIndex() > index);
+        assertEquals(0, one.replica.checks().comparedIndex());
+
+        restartAll(() -> plain(new Build().stopping().bug("pay"), -1));
+        all.forEach(member -> member.assertStopped("A majority has applied this entry"));
     }
 
     @Test

@@ -231,10 +231,9 @@ public final class Replica
         {
             return Refusal.RECOVERING.code;
         }
-        if (Role.LEADER == raft.role() && !gate.isDeciding())
+        if (gate.cannotRenewSessions())
         {
-            // Each command moves the sessions' time, and a leader renews no session before it has applied its backlog.
-            raft.wantEntry();
+            // Each command moves the sessions' time, so that they would expire although their clients are there.
             return Refusal.BACK_PRESSURED.code;
         }
         if (!pending.hasRoom(length))

@@ -606,6 +606,17 @@ public final class SessionGate
         return 0 == refusal();
     }
 
+    /** Whether this node leads, and has yet to reach the sessions that its state or its backlog may have. */
+    boolean cannotRenewSessions()
+    {
+        if (!Refusal.BACK_PRESSURED.is(refusal()))
+        {
+            return false;
+        }
+        final long nextIndex = applier.appliedIndex() + 1;
+        return sessions.count() > 0 || nextIndex <= log.lastIndex() && log.termAt(nextIndex) != raft.term();
+    }
+
     /** The reason why this node cannot decide about sessions now; 0 if it can. */
     private long refusal()
     {

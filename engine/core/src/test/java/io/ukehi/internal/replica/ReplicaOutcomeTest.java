@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ukehi.fencing.FencingToken;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.EntryType;
-import io.ukehi.internal.raft.HardStateStore;
 import io.ukehi.internal.raft.InMemoryLog;
 import io.ukehi.internal.raft.Refusal;
 import io.ukehi.statemachine.StateMachineException;
@@ -71,15 +70,13 @@ class ReplicaOutcomeTest extends ReplicaHarness
     @Test
     void shouldTakeCommandsAgainWhenElectedAgainWithALogTruncatedFarBelowWhatWaits()
     {
-        for (int i = 1; i <= 10; i++)
-        {
-            write(log, 1, 100 + i, "old");
-        }
-        log.flush();
-        hardState.found(1, HardStateStore.NO_VOTE);
         pendingLimit = 4;
         start(3, 0);
         lead(3);
+        while (log.lastIndex() < 11)
+        {
+            replica.raft().propose(EntryType.NO_OP, new UnsafeBuffer(new byte[0]), 0, 0);
+        }
         for (int i = 0; i < 4; i++)
         {
             assertEquals(12 + i, propose(i, "lost"));

@@ -127,7 +127,7 @@ class ReplicaTest extends ReplicaHarness
     void shouldHoldCommandsBackUntilTheLeaderCanRenewSessions()
     {
         hardState.store(1, 0);
-        write(log, 1, 0, "backlog");
+        write(log, 1, 9, "backlog");
         start(3, 0);
         lead(3);
         assertEquals(Refusal.BACK_PRESSURED.code, propose(1, "early"));
