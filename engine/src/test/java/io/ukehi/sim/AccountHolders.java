@@ -182,8 +182,13 @@ final class AccountHolders
             Violation.check(!failed.get(state.call()),
                 "a command whose caller was told that it has failed has changed nothing", member.id, state.index());
         }
-        acknowledged.forEach((ofCommand, result) -> Violation.check(
-            rewritten.get(ofCommand) || result.equals(applied.get(ofCommand)),
-            "an acknowledged result stays", member.id, result.index));
+        acknowledged.forEach((ofCommand, result) ->
+        {
+            final Result now = applied.get(ofCommand);
+            // The operator has changed the fee of a command, or without a digest has let it fail.
+            final boolean isChanged = null == now ? world.has(Feature.NO_DIGEST) : now.index == result.index;
+            Violation.check(result.equals(now) || rewritten.get(ofCommand) && isChanged,
+                "an acknowledged result stays", member.id, result.index);
+        });
     }
 }

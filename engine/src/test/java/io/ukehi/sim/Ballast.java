@@ -48,6 +48,12 @@ final class Ballast implements StateMachine
             {
                 return machine.position;
             }
+
+            @Override
+            public byte[] command()
+            {
+                return new byte[1];
+            }
         };
     }
 

@@ -1,5 +1,6 @@
 package io.ukehi.sim;
 
+import io.ukehi.codecs.entry.CommandEntryDecoder;
 import io.ukehi.fencing.FencingToken;
 import io.ukehi.internal.archive.ArchivePolicy;
 import io.ukehi.internal.archive.History;
@@ -8,10 +9,10 @@ import io.ukehi.internal.archive.Recording;
 import io.ukehi.internal.archive.Timeline;
 import io.ukehi.internal.checks.CheckPolicy;
 import io.ukehi.internal.cli.offline.GroupRestore;
-import io.ukehi.internal.cli.offline.GroupRestore;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.replica.ReplicaLimits;
 import io.ukehi.internal.replica.SnapshotPolicy;
 import io.ukehi.internal.snapshot.BackupSource;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * What every simulated cluster must still be able to do when its faults have healed. This check takes over the members'
@@ -50,6 +52,12 @@ final class FinalCheck extends SteppedCluster<FinalCheck.Member>
         /** A hash of the state, also if the engine gets no digest. */
         long stateOf(S machine);
 
+        /** A command that changes the state; null if the program's observers allow none that they do not know. */
+        default byte[] command()
+        {
+            return null;
+        }
+
         /** Called before the engine calls the state machine of a member. */
         default void onTurn(final RunningMember member)
         {
@@ -64,6 +72,8 @@ final class FinalCheck extends SteppedCluster<FinalCheck.Member>
     private final SnapshotConfig snapshotConfig;
     private final long capacity;
     private long state;
+    /** What the engine keeps beside the state; null until the first step. */
+    private List<Long> kept;
     /** The last entry that the simulation has applied. */
     private long endIndex;
     /** Whether a timer has fired or a session has expired since the last step, which may have changed the state. */
@@ -99,6 +109,7 @@ final class FinalCheck extends SteppedCluster<FinalCheck.Member>
         final long index = leader.replica.raft().commitIndex();
         final FinalCheck check =
             new FinalCheck(cluster.seed, program, leader::logConfig, leader.snapshotConfig(), leader.disk.capacity());
+        check.kept = keptBy(leader.replica);
         check.startNs = cluster.timeNs();
         check.policy = leader.policy();
         check.archive = null == archive ? null : archive.copy();
@@ -165,6 +176,20 @@ final class FinalCheck extends SteppedCluster<FinalCheck.Member>
         compare("all members restart");
         restore(null == archive ? fromBackup() : fromArchive());
         compare("a restore");
+        final byte[] command = program.command();
+        if (null != command)
+        {
+            apply(command);
+        }
+    }
+
+    /** The numbers of timers, sessions and request keys. Keys count only if none can expire during this check. */
+    private static List<Long> keptBy(final Replica replica)
+    {
+        final long retentionNs = replica.raft().configuration().keys().retentionNs();
+        final boolean areKeysKept = retentionNs >= SteppedMember.SESSIONS.timeoutNs();
+        return List.of(
+            replica.timerCount(), (long)replica.sessions().count(), areKeysKept ? replica.keys().count() : 0L);
     }
 
     private void compare(final String step)
@@ -172,17 +197,28 @@ final class FinalCheck extends SteppedCluster<FinalCheck.Member>
         await(this::isLevel, PATIENCE_STEPS, "the final check: all members are up to date after " + step);
         final Member leader = leader();
         state = hasChanged ? leader.state.getAsLong() : state;
+        kept = hasChanged || null == kept ? keptBy(leader.replica) : kept;
         hasChanged = false;
         endIndex = leader.replica.appliedIndex();
         for (final Member member : members)
         {
-            Violation.check(state == member.state.getAsLong() &&
-                leader.replica.timerCount() == member.replica.timerCount() &&
-                leader.replica.keys().count() == member.replica.keys().count() &&
-                leader.replica.sessions().count() == member.replica.sessions().count(),
+            member.hasRunChanged = false;
+            Violation.check(state == member.state.getAsLong() && kept.equals(keptBy(member.replica)),
                 "the final check: the state is the same after " + step, member.id, endIndex);
         }
         say("all members have the state after " + step);
+    }
+
+    private void apply(final byte[] command)
+    {
+        final UnsafeBuffer payload = new UnsafeBuffer(new byte[CommandEntryDecoder.BLOCK_LENGTH + command.length]);
+        payload.putBytes(CommandEntryDecoder.BLOCK_LENGTH, command);
+        await(() -> null != leader() && leader().replica.propose(payload, 0, payload.capacity()) > 0, PATIENCE_STEPS,
+            "the final check: the restored cluster takes a command");
+        final long before = state;
+        hasChanged = true;
+        compare("a command");
+        Violation.check(before != state, "the final check: the restored cluster applies a command", 0, endIndex);
     }
 
     private boolean isLevel()
@@ -254,6 +290,7 @@ final class FinalCheck extends SteppedCluster<FinalCheck.Member>
     final class Member extends SteppedMember
     {
         private LongSupplier state;
+        private boolean hasRunChanged;
 
         private Member(final int id)
         {
@@ -301,22 +338,35 @@ final class FinalCheck extends SteppedCluster<FinalCheck.Member>
         {
             final S machine = ofCluster.newMachine();
             state = () -> ofCluster.stateOf(machine);
+            hasRunChanged = false;
             return new ForwardingStateMachine(machine)
             {
                 @Override
                 public void onTimer(final CommandHeader header, final long timerId)
                 {
-                    hasChanged |= header.index() > endIndex;
+                    beforeEvent(header.index());
                     super.onTimer(header, timerId);
                 }
 
                 @Override
                 public void onSessionClosed(final long sessionId, final long clusterTimeNs, final SessionEnd reason)
                 {
-                    hasChanged |= replica.appliedIndex() >= endIndex;
+                    beforeEvent(replica.appliedIndex() + (SessionEnd.CLOSED_BY_STATE_MACHINE == reason ? 0 : 1));
                     super.onSessionClosed(sessionId, clusterTimeNs, reason);
                 }
             };
+        }
+
+        /** A new event may change the state, so the state before it is the last one that can be compared. */
+        private void beforeEvent(final long index)
+        {
+            if (index > endIndex && !hasRunChanged)
+            {
+                hasRunChanged = true;
+                hasChanged = true;
+                Violation.check(replica.snapshotIndex() > endIndex || FinalCheck.this.state == state.getAsLong(),
+                    "the final check: the state is the same until the next event", id, index);
+            }
         }
 
         @Override

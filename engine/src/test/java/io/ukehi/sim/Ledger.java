@@ -106,6 +106,12 @@ final class Ledger extends TableMachine
             {
                 return machine.digestOfTables();
             }
+
+            @Override
+            public byte[] command()
+            {
+                return new byte[]{PLAIN};
+            }
         };
     }
 

@@ -53,6 +53,8 @@ final class MutantHunt
      * machine needs about 30 minutes of it for 2,000 seeds.
      */
     private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(40);
+    /** The same for the seed that is running when the {@link SearchTime} is up. */
+    private static final long LAST_SEED_NS = TimeUnit.SECONDS.toNanos(30);
 
     private MutantHunt()
     {
@@ -102,20 +104,26 @@ final class MutantHunt
         final Thread hunter = new Thread(hunt, "hunter");
         hunter.setDaemon(true);
         hunter.start();
-        final long endNs = time.usedNs() + TIMEOUT_NS;
+        long endNs = time.usedNs() + TIMEOUT_NS;
+        boolean isCutOff = false;
         while (time.usedNs() < endNs)
         {
             try
             {
                 hunt.get(1, TimeUnit.SECONDS);
+                if (isCutOff)
+                {
+                    throw new CancellationException("the hunt for " + mutant.rule() + " has used up its time");
+                }
                 return swarm;
             }
             catch (final TimeoutException goesOn)
             {
-                if (time.isUp())
+                if (time.isUp() && !isCutOff)
                 {
+                    isCutOff = true;
+                    endNs = time.usedNs() + LAST_SEED_NS;
                     hunter.interrupt();
-                    throw new CancellationException("the hunt for " + mutant.rule() + " has used up its time");
                 }
             }
         }

@@ -13,6 +13,8 @@ import io.ukehi.internal.statemachine.EntryHeader;
 import io.ukehi.internal.statemachine.SessionState;
 import io.ukehi.internal.statemachine.SkippedCall;
 import io.ukehi.log.Durability;
+import io.ukehi.sim.SimDiskFaults.Fate;
+import io.ukehi.sim.SimDiskFaults.Operation;
 import io.ukehi.statemachine.StateMachine;
 import io.ukehi.statemachine.StateMachineException;
 import org.agrona.DirectBuffer;
@@ -20,6 +22,8 @@ import org.agrona.DirectBuffer;
 /** A member of {@link Procedures}, with the build and the settings that its operator has chosen. */
 final class ProcedureMember extends SteppedMember
 {
+    private static final int SLOW_TRANSFER_STEPS = 50;
+
     /** What the next start uses. */
     Accounts.Build build;
     EntryRange accepted = EntryRange.NONE;
@@ -35,12 +39,19 @@ final class ProcedureMember extends SteppedMember
     /** Whether the manual allows that this member stops with the right build, and has to be replaced. */
     boolean mayDiffer;
     boolean needsReplacement;
+    boolean isJoining;
+    /** Whether the log has found the disk full in this run. */
+    boolean hasBeenFull;
+    /** Whether the power fails soon after the next start has begun to set the log aside. */
+    boolean isCutWhileSettingAside;
     private final Procedures world;
     private long installedIndex;
     /** The term in which this run has last installed a snapshot, and the step at which it began to receive that. */
     private long installedTerm;
     private int installedBeginStep;
-    private int idleStep;
+    /** The step at which the last transfer began. */
+    private int beginStep;
+    private boolean wasReceiving;
 
     ProcedureMember(final Procedures world, final int id, final Accounts.Build build)
     {
@@ -69,7 +80,7 @@ final class ProcedureMember extends SteppedMember
     @Override
     RaftConfig raftConfig()
     {
-        final RaftConfig config = UpgradeMember.quick(raftConfigOf(world.founders));
+        final RaftConfig config = UpgradeMember.quick(raftConfigOf(isJoining ? 0 : world.founders));
         config.maxAppendBytes = 2048;
         config.maxInflightMessages = 4;
         config.snapshotBytesPerSecond = world.has(Feature.SLOW_TRANSFERS) ? 6_000 : config.snapshotBytesPerSecond;
@@ -102,9 +113,11 @@ final class ProcedureMember extends SteppedMember
     @Override
     void beforeStart()
     {
+        hasBeenFull = false;
         installedIndex = 0;
         installedTerm = 0;
-        idleStep = 0;
+        beginStep = 0;
+        wasReceiving = false;
         if (null != world.archive)
         {
             archiveTo(world.archive, Procedures.ARCHIVE, error -> world.say(error.getMessage()));
@@ -129,6 +142,11 @@ final class ProcedureMember extends SteppedMember
             highestIndex = replica.appliedIndex();
             highestState = accounts.lineage();
         }
+        hasBeenFull |= log.isFull();
+        if (hasBeenFull)
+        {
+            world.onUsed(Feature.TIGHT_DISKS);
+        }
         checkTransfers();
         super.runHelpers();
         if (null != archiver)
@@ -148,10 +166,26 @@ final class ProcedureMember extends SteppedMember
                 raft.installedSnapshotIndex());
             installedIndex = raft.installedSnapshotIndex();
             installedTerm = raft.term();
-            installedBeginStep = idleStep;
-            world.onUsed(Feature.SLOW_TRANSFERS);
+            installedBeginStep = beginStep;
+            if (0 != beginStep && world.steps - beginStep > SLOW_TRANSFER_STEPS)
+            {
+                world.onUsed(Feature.SLOW_TRANSFERS);
+            }
         }
-        idleStep = replica.snapshotReceivedPercent() < 0 ? world.steps : idleStep;
+        final boolean isReceiving = replica.snapshotReceivedPercent() >= 0;
+        beginStep = isReceiving && !wasReceiving ? world.steps : beginStep;
+        wasReceiving = isReceiving;
+    }
+
+    @Override
+    public Fate before(final Operation operation, final String name, final long number)
+    {
+        if (isCutWhileSettingAside && null == replica && Operation.RENAME == operation && name.startsWith("wal-"))
+        {
+            isCutWhileSettingAside = false;
+            operationsLeft = random.nextInt(8);
+        }
+        return super.before(operation, name, number);
     }
 
     @Override

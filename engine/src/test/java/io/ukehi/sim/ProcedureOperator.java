@@ -97,6 +97,7 @@ final class ProcedureOperator
         {
             member.skipped = "";
             member.build = build;
+            member.mayDiffer &= member.replica.snapshotIndex() < acceptedIndex;
             Stream.of(member.disk.list()).filter(name -> name.startsWith("damaged-")).forEach(member.disk::lose);
         }
     }
@@ -234,7 +235,10 @@ final class ProcedureOperator
         isAccepting = true;
         for (final ProcedureMember member : world.members)
         {
-            member.mayDiffer = member.replica.snapshotIndex() > fromIndex;
+            member.mayDiffer = commandsAfter(member.replica.snapshotIndex()).size() < numbers.size();
+        }
+        for (final ProcedureMember member : world.members)
+        {
             restart(member, build);
         }
         begin("changes the past after entry " + fromIndex, false);
@@ -254,8 +258,17 @@ final class ProcedureOperator
         {
             case 0 -> join(++lastId, size < MAX_VOTERS ? null : old);
             case 1 -> join(++lastId, old);
-            case 2 -> leave(old);
-            default -> replaceDisk(old);
+            default ->
+            {
+                if (size > 1 && random.nextBoolean())
+                {
+                    leave(old);
+                }
+                else
+                {
+                    replaceDisk(old);
+                }
+            }
         }
         world.onUsed(Feature.MEMBERS);
     }
@@ -291,6 +304,7 @@ final class ProcedureOperator
         final int inForce = world.leader().replica.raft().rules().inForce();
         newcomer = new ProcedureMember(world, id, 0 == choice && inForce > 0 ? build.withVersion(inForce - 1) :
             1 == choice && !world.has(Feature.NO_DIGEST) ? build.withOtherFees(commandsAfter(0)) : build);
+        newcomer.isJoining = true;
         askedIndex = world.leader().replica.raft().commitIndex();
         world.members.add(newcomer);
         world.say("member " + id + " joins" + (null == old ? "" : " in place of " + old));
@@ -320,7 +334,7 @@ final class ProcedureOperator
             Violation.check(newcomer.highestIndex >= askedIndex, "a member votes only when it has applied the log",
                 newcomer.id, newcomer.highestIndex);
             final long index = Math.min(askedIndex, leader.highestIndex);
-            Violation.check(newcomer.highestState.at(index) == leader.highestState.at(index) || leader.mayDiffer,
+            Violation.check(newcomer.highestState.at(index) == leader.highestState.at(index),
                 "a member votes only when it has the recorded state", newcomer.id, index);
             newcomer.build = build;
             newcomer = null;
@@ -368,7 +382,7 @@ final class ProcedureOperator
             member.accepted = EntryRange.parse(accept.group(1));
             restart(member, build);
         }
-        else if (message.contains("Start it again") && world.has(Feature.TIGHT_DISKS))
+        else if (message.contains("Start it again") && member.hasBeenFull)
         {
             // A member with a full disk cannot wait for the record of a failure.
             restart(member, build);

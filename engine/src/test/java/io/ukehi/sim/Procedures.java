@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * A small simulation in which features meet. Each cluster draws its {@link Feature features} independently. Its
@@ -45,7 +46,7 @@ final class Procedures extends SteppedCluster<ProcedureMember>
         super(seed, 15, 10 * SimSettings.MS);
         delaySteps = 1;
         Stream.of(Feature.values()).filter(feature -> random.nextInt(5) < 2).forEach(features::add);
-        Stream.of(Feature.NO_DIGEST, Feature.ARCHIVE, Feature.TIGHT_DISKS, Feature.ASYNC).forEach(this::onUsed);
+        Stream.of(Feature.NO_DIGEST, Feature.ARCHIVE).forEach(this::onUsed);
         founders = new int[]{1, 2, 3, 3, 3, 3, 3, 4, 5}[random.nextInt(9)];
         rowCount = random.between(1, 48);
         capacity = has(Feature.TIGHT_DISKS) ? 5L * (rowCount + 8) * (Accounts.ROW_LENGTH + 64) + 24 * SEGMENT :
@@ -157,6 +158,14 @@ final class Procedures extends SteppedCluster<ProcedureMember>
         public long stateOf(final Accounts.Wrapper machine)
         {
             return machine.accounts().stateDigest();
+        }
+
+        @Override
+        public byte[] command()
+        {
+            final UnsafeBuffer command = new UnsafeBuffer(new byte[Integer.BYTES]);
+            command.putInt(0, holders.newNumber());
+            return command.byteArray();
         }
     }
 }

@@ -10,8 +10,6 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.agrona.collections.Long2LongHashMap;
 
-import static org.junit.jupiter.api.Assertions.fail;
-
 /**
  * The base of the small simulations. Time passes in equal steps, and each {@link SteppedMember} has one cycle in each.
  * This class has the clock, the network and the story of the run. It also checks the two rules of Raft on which all

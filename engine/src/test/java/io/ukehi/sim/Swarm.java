@@ -20,6 +20,7 @@ public final class Swarm
     private final AtomicLong next = new AtomicLong();
     private final long[] hits = new long[FaultKind.values().length];
     private final FeaturePairs pairs = new FeaturePairs();
+    private final List<Thread> workers = new ArrayList<>();
     private LongConsumer simulation = this::runWorlds;
     private long lived;
     private long livedEvents;
@@ -49,7 +50,6 @@ public final class Swarm
     /** Runs, and returns whether no rule was violated. */
     public boolean run(final int threads)
     {
-        final List<Thread> workers = new ArrayList<>();
         for (int i = 0; i < threads; i++)
         {
             final Thread worker = new Thread(this::work, "swarm-" + i);
@@ -66,8 +66,9 @@ public final class Swarm
         }
         catch (final InterruptedException interrupted)
         {
+            // The workers finish their present seeds.
             next.set(seeds);
-            Thread.currentThread().interrupt();
+            return run(0);
         }
         return NOTHING == badSeed;
     }

@@ -63,6 +63,7 @@ final class Weather
         for (final ProcedureMember member : world.members)
         {
             member.operationsLeft = -1;
+            member.isCutWhileSettingAside = false;
             member.disk.capacity(world.capacity);
         }
     }
@@ -87,7 +88,12 @@ final class Weather
 
     private boolean mayLosePower(final ProcedureMember member)
     {
-        return !world.has(Feature.ASYNC) || harm(member);
+        final boolean mayLose = !world.has(Feature.ASYNC) || harm(member);
+        if (mayLose)
+        {
+            world.onUsed(Feature.ASYNC);
+        }
+        return mayLose;
     }
 
     /** Returns whether the member may lose data now. No other one may, until this one has caught up. */
@@ -123,7 +129,8 @@ final class Weather
             world.say("member " + member.id + " has damage in " + name);
             member.disk.flipBit(random.nextBoolean() ? name : name.replace(".manifest", ".part-00000"), 40, 1);
         }
-        member.operationsLeft = random.nextInt(4) > 0 ? random.nextInt(60) : -1;
+        member.isCutWhileSettingAside = random.nextBoolean();
+        member.operationsLeft = member.isCutWhileSettingAside ? -1 : random.nextInt(60);
         // No build can repeat the entries before an accepted difference, which an older snapshot needs.
         member.mayDiffer = world.operator.hasChangedPast();
         world.onUsed(Feature.DAMAGED_SNAPSHOTS);

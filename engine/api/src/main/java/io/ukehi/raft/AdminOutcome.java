@@ -30,7 +30,7 @@ public enum AdminOutcome
     /** Too few of the new voters answer, or too many may have lost entries. The voters have not changed. */
     WOULD_LOSE_QUORUM,
 
-    /** The new voter was silent or did not catch up. It stays a learner. */
+    /** The new voter stays a learner: it was silent, did not catch up and pass a check, or has too old a build. */
     NOT_CAUGHT_UP,
 
     /** The request is invalid. */

@@ -794,7 +794,7 @@ public final class UkehiClient implements AutoCloseable
 
     /**
      * Removes a member, which may be the leader. The removal of a former member succeeds again. Returns
-     * {@link AdminOutcome#NO_SUCH_MEMBER} if the leader has never known a member with this id.
+     * {@link AdminOutcome#NO_SUCH_MEMBER} if the leader remembers no member with this id.
      */
     public AdminAnswer removeMember(final int memberId, final Duration timeout)
     {

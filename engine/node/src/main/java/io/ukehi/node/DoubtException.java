@@ -24,7 +24,8 @@ public final class DoubtException extends RuntimeException
             .append(" may have lost entries that it had acknowledged, ")
             .append(isUnbounded ? "an unknown number" : "up to entry " + recovery.doubtfulTo())
             .append(DoubtFile.Reason.UNFORCED_TAIL == recovery.doubtReason() ?
-                ": the machine stopped before they were synced to the disk. " : ": its log was damaged. ");
+                ": the machine stopped, or its file system was mounted again, before they were synced to the disk. " :
+                ": its log was damaged. ");
         if (null != recovery.fault())
         {
             text.append(recovery.fault()).append(". ");

@@ -84,6 +84,20 @@ class NewcomersTest extends ThreeMembers
     }
 
     @Test
+    void shouldPromoteAMemberWhenTheVotersCannotDecideAboutAFailure()
+    {
+        beginWithLearner(Build::new);
+        two.start(new Build().bug("pay"));
+        run(2000);
+        leader().replica.raft().transferLeadership(1);
+        run(500);
+        send("pay");
+        assertTrue(two.replica.checks().isWaitingForMajority());
+
+        assertTrue(promote(new Build()));
+    }
+
+    @Test
     void shouldPromoteAMemberWhenChecksAreOff()
     {
         all.forEach(member -> member.intervalNs = 0);

@@ -74,7 +74,7 @@ public final class Platform
      * A number that changes when a directory's file system is mounted again; 0 if that is unknown. A file system that
      * has shut down after an error has lost its unsynced writes, as in a crash of the machine.
      * <p>
-     * Linux makes a new directory in sysfs each time that it reads such a file system from its device. The id of the
+     * Linux makes a new directory in sysfs each time that it reads ext4 or XFS from a device. The id of the
      * mount itself would not do, because each start of a container makes a new one.
      */
     public static long mountId(final Path directory)
@@ -85,7 +85,10 @@ public final class Platform
             final long major = device >>> 8 & 0xFFF | device >>> 32 & 0xFFFF_F000L;
             final long minor = device & 0xFF | device >>> 12 & 0xFFFF_FF00L;
             final Path name = Files.readSymbolicLink(Path.of("/sys/dev/block", major + ":" + minor)).getFileName();
-            return (Long)Files.getAttribute(Path.of("/sys/fs", fileSystemOf(directory), name.toString()), "unix:ino");
+            // The list of mounts may call the file system "autofs", or lack it in a chroot.
+            final Path ofExt4 = Path.of("/sys/fs/ext4").resolve(name);
+            final Path ofXfs = Path.of("/sys/fs/xfs").resolve(name);
+            return (Long)Files.getAttribute(Files.exists(ofExt4) ? ofExt4 : ofXfs, "unix:ino");
         }
         catch (final IOException | UnsupportedOperationException ignore)
         {

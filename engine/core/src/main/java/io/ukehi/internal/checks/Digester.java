@@ -179,7 +179,7 @@ final class Digester implements TableDigests
     }
 
     /** The shorter time of the last two digests, so that one pause of the process does not count. */
-    private long costNs()
+    long costNs()
     {
         return Math.min(lastCostNs, costBeforeNs);
     }

@@ -5,36 +5,48 @@ import io.ukehi.internal.raft.ClusterVersion;
 import io.ukehi.internal.raft.Digests;
 import io.ukehi.internal.raft.NewcomerCheck;
 import io.ukehi.internal.raft.RaftLog;
+import java.util.ArrayDeque;
 
 /**
- * Lets a member vote when it has passed a check whose result the log records. The leader asks for that check, and for
- * further ones if the member's report does not come, because a member repeats none whose result it has seen.
+ * Lets a member vote when it has reported the state that the log records for a check. The leader asks for that check.
+ * It asks for further ones if the report does not come, because a member repeats none whose result it has seen.
+ * <p>
+ * No result comes while the voters disagree about a state or a failure. Then the leader's own state counts after a
+ * while, because the operator ends such a dispute by replacing the others with copies of the leader.
  */
 final class Newcomers implements NewcomerCheck
 {
     private static final int MAX_DOUBLINGS = 5;
+    /** A member that is further behind is not ready to vote. */
+    private static final int MAX_RESULTS = 64;
+    /** Election timeouts for which the voters may take to record a result. */
+    private static final int RESULT_TIMEOUTS = 5;
 
     long nowNs;
     private final Raft raft;
     private final RaftLog log;
     private final Reports reports;
-    private final Comparison comparison;
-    /** The index that the present change asks about, and the first result after it; 0 while there is none. */
+    private final Recorder recorder;
+    private final Digester digester;
+    /** The index that the present change asks about, and the results after it, the newest last. */
     private long askedIndex;
-    private long resultIndex;
+    private final ArrayDeque<Digests> results = new ArrayDeque<>();
+    private long firstAskedNs;
     private long askAgainNs;
     private int doublings;
 
-    Newcomers(final Raft raft, final RaftLog log, final Reports reports, final Comparison comparison)
+    Newcomers(
+        final Raft raft, final RaftLog log, final Reports reports, final Recorder recorder, final Digester digester)
     {
         this.raft = raft;
         this.log = log;
         this.reports = reports;
-        this.comparison = comparison;
+        this.recorder = recorder;
+        this.digester = digester;
     }
 
     @Override
-    public boolean hasPassed(final int memberId, final long index)
+    public boolean hasPassed(final int memberId, final long index, final boolean isCatchingUp)
     {
         if (!ClusterVersion.hasChecks(raft.configuration()))
         {
@@ -44,30 +56,45 @@ final class Newcomers implements NewcomerCheck
         if (index != askedIndex)
         {
             askedIndex = index;
-            resultIndex = 0;
+            results.clear();
+            firstAskedNs = nowNs;
             doublings = 0;
-            askAgainNs = nowNs;
+            recorder.hurry();
+            ask();
         }
+        else if (!isCatchingUp && nowNs - askAgainNs >= 0)
+        {
+            ask();
+        }
+        noteResult();
+        final Report report = reports.of(memberId);
+        for (final Digests result : results)
+        {
+            if (isEqual(report.digests, result))
+            {
+                return true;
+            }
+        }
+        final boolean isDisputed =
+            results.isEmpty() && nowNs - firstAskedNs >= RESULT_TIMEOUTS * raft.longestTimeoutNs() + costNs();
+        return isDisputed && (isEqual(report.digests, reports.own.digests) ||
+            null != report.failure && report.failure.equals(reports.own.failure));
+    }
+
+    private void ask()
+    {
+        reports.want(log.lastIndex() + 1);
+        askAgainNs = nowNs + (raft.longestTimeoutNs() + costNs() << doublings);
+        doublings = Math.min(MAX_DOUBLINGS, doublings + 1);
+    }
+
+    private void noteResult()
+    {
         final Digests result = raft.findings().result();
-        resultIndex = 0 == resultIndex && result.index() > index ? result.index() : resultIndex;
-        final Digests reported = reports.of(memberId).digests;
-        // A member that differs from a result applies nothing after it, so it reaches no later check.
-        if (0 != resultIndex && reported.index() > resultIndex || isEqual(reported, result))
+        if (result.index() > (results.isEmpty() ? askedIndex : results.getLast().index()))
         {
-            return true;
+            results.add((MAX_RESULTS == results.size() ? results.remove() : new Digests()).copy(result));
         }
-        // No majority has one state, so no result comes. The operator ends that by copying the leader's state.
-        if (comparison.isDisputed(nowNs) && isEqual(reported, reports.own.digests))
-        {
-            return true;
-        }
-        if (nowNs - askAgainNs >= 0)
-        {
-            reports.want(log.lastIndex() + 1);
-            askAgainNs = nowNs + (raft.longestTimeoutNs() << doublings);
-            doublings = Math.min(MAX_DOUBLINGS, doublings + 1);
-        }
-        return false;
     }
 
     private boolean isEqual(final Digests reported, final Digests right)
@@ -80,5 +107,12 @@ final class Newcomers implements NewcomerCheck
     {
         // A member that only keeps up with checks that have no result gets no closer to a vote.
         return Math.min(reports.of(memberId).digests.index(), raft.findings().result().index());
+    }
+
+    /** A member needs two digests to find that they are slow, and then takes that of the newest result. */
+    @Override
+    public long costNs()
+    {
+        return 4 * digester.costNs();
     }
 }

@@ -39,6 +39,8 @@ final class Recorder
     private long checkIndex;
     private long checkNs;
     private int doublings;
+    /** Whether the next check waits only an election timeout for the result of the last one. */
+    private boolean isHurried;
     /** Entries up to this one need no further check. */
     private long coveredIndex;
     private long wantedIndex;
@@ -65,6 +67,12 @@ final class Recorder
         this.digester = digester;
         this.calls = calls;
         this.tally = new Tally(raft, reports);
+    }
+
+    /** An operator waits for a new check. In a dispute the pauses may have grown to minutes. */
+    void hurry()
+    {
+        isHurried = true;
     }
 
     /** Returns the number of appended entries. */
@@ -149,6 +157,7 @@ final class Recorder
             return 0;
         }
         doublings = isOpen() ? Math.min(MAX_DOUBLINGS, doublings + 1) : 0;
+        isHurried = false;
         checkIndex = index;
         coveredIndex = index;
         checkNs = nowNs;
@@ -192,8 +201,9 @@ final class Recorder
         {
             return NEVER;
         }
-        final long untilFreeNs = !isOpen() ? 0 :
-            checkNs + (Math.max(policy.intervalNs(), raft.longestTimeoutNs()) << doublings) - nowNs;
+        final long pauseNs =
+            isHurried ? raft.longestTimeoutNs() : Math.max(policy.intervalNs(), raft.longestTimeoutNs()) << doublings;
+        final long untilFreeNs = isOpen() ? checkNs + pauseNs - nowNs : 0;
         if (isWanted())
         {
             return untilFreeNs;

@@ -16,6 +16,9 @@ final class Demotion
     private final Replicators replicators;
     private final Reconfiguration plan;
     private long nextNs;
+    /** Whether a change that this class has begun may be in flight, and since when. */
+    private boolean hasBegun;
+    private long begunNs;
 
     Demotion(final RaftState state, final Replicators replicators, final Reconfiguration plan)
     {
@@ -27,6 +30,7 @@ final class Demotion
     /** A term of leadership begins. No member has been silent to this leader yet. */
     void begin()
     {
+        hasBegun = false;
         nextNs = state.nowNs() + state.config.electionTimeoutMaxNs;
     }
 
@@ -42,10 +46,18 @@ final class Demotion
         {
             return;
         }
+        if (hasBegun)
+        {
+            // A member that cannot pass its check would otherwise leave an operator no time for any change.
+            hasBegun = false;
+            nextNs = state.nowNs() + (state.nowNs() - begunNs - state.config.electionTimeoutMaxNs);
+            return;
+        }
         final Configuration target = target(current);
         if (null != target)
         {
-            plan.begin(target);
+            hasBegun = plan.begin(target) >= 0;
+            begunNs = state.nowNs();
         }
     }
 

@@ -28,9 +28,11 @@ final class Reconfiguration
      */
     private static final int SILENCE_TIMEOUTS = 5;
     /**
-     * How long a newcomer that answers may make no progress, as a multiple of that time. It may be loading a snapshot.
+     * How long a newcomer that answers may make no progress, as a multiple of that time.
      */
     private static final int STALL = 40;
+    /** The same for one that has the log and says that it catches up. It reports nothing while it loads a snapshot. */
+    private static final int LOADING_STALL = 1000;
 
     NewcomerCheck check = NewcomerCheck.NONE;
     private final RaftState state;
@@ -190,7 +192,7 @@ final class Reconfiguration
             end(ReconfigurationOutcome.NEWCOMER_LACKS_VERSION);
             return false;
         }
-        if (hasLog(i, replicator) && check.hasPassed(id, begunIndex))
+        if (hasLog(i, replicator) && check.hasPassed(id, begunIndex, peer.isOccupied))
         {
             return true;
         }
@@ -205,7 +207,8 @@ final class Reconfiguration
         final long timeoutNs = SILENCE_TIMEOUTS * state.config.electionTimeoutMaxNs;
         final long stalledNs = state.nowNs() - progressNs[i];
         final long silentNs = Math.min(stalledNs, replicator.silentNs());
-        if (rounds[i] > MAX_ROUNDS || silentNs > timeoutNs || stalledNs > STALL * timeoutNs)
+        final int stall = 0 == roundEnd[i] && peer.isOccupied ? LOADING_STALL : STALL;
+        if (rounds[i] > MAX_ROUNDS || silentNs > timeoutNs + check.costNs() || stalledNs > stall * timeoutNs)
         {
             CoverageMark.NEWCOMER_GIVEN_UP.hit();
             end(ReconfigurationOutcome.NEWCOMER_SILENT);

@@ -111,6 +111,12 @@ public final class MemberStart implements AutoCloseable
             snapshotIndex = SnapshotStart.reconcile(snapshots, log());
             return this;
         }
+        catch (final MissingEntriesException | SnapshotException refusal)
+        {
+            // The log is healthy. Without a clean end, a later start would be in doubt about an ASYNC one.
+            CloseHelper.quietCloseAll(log(), this);
+            throw refusal;
+        }
         catch (final Throwable thrown)
         {
             CloseHelper.quietClose(this);

@@ -13,8 +13,12 @@ final class AdminRefusal
     /** @param text what the member has said; may be empty. */
     static String explain(final AdminOutcome code, final String text)
     {
-        // The member also calls a request invalid that needs another role.
-        return text.isEmpty() ? explain(code) : AdminOutcome.INVALID == code ? text : explain(code) + ": " + text;
+        if (text.isEmpty())
+        {
+            return explain(code);
+        }
+        // Each of these two codes has several causes, and only the member knows the remedy.
+        return AdminOutcome.INVALID == code || AdminOutcome.NOT_CAUGHT_UP == code ? text : explain(code) + ": " + text;
     }
 
     private static String explain(final AdminOutcome code)

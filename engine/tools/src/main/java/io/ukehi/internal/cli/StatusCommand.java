@@ -279,8 +279,8 @@ final class StatusCommand extends ClusterCommand
         }
         else if (!members.isEmpty())
         {
-            System.out.println("no passed check: checks need a state machine with a digest, and begin when all " +
-                "members have run 0.5.0 or later together");
+            System.out.println("no passed check: members compare their states only if the state machine has a " +
+                "digest, and when all members have run 0.5.0 or later together");
         }
         for (final MemberStatus member : members)
         {

@@ -59,7 +59,7 @@ public final class EchoStateMachine implements StateMachine
         return STATE_SIZE;
     }
 
-    /** Version 1 has a digest, so that measurements include the checks. */
+    /** Version 1 has a digest, so that measurements include its comparison. */
     @Override
     public int rulesVersion()
     {

@@ -16,12 +16,13 @@ import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.internal.storage.ReadOnlyStorage;
 import io.ukehi.internal.storage.ScratchStorage;
 import io.ukehi.internal.storage.Storage;
-import io.ukehi.log.CorruptionException;
 import io.ukehi.log.CorruptionPolicy;
 import io.ukehi.log.Durability;
 import io.ukehi.log.StorageException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * Finds out what a node would do at a start on a data directory. It runs the node's {@link MemberStart}, but keeps all
@@ -40,12 +41,36 @@ public final class StartRehearsal
      * @param found     result of {@link WalReader#inspect(Path)} for it.
      * @param policy    the node's.
      * @return the start, whose files are closed.
-     * @throws CorruptionException if the node would refuse to start because of damage.
-     * @throws StorageException    if the node would refuse to start for another reason.
+     * @throws StorageException if the node would refuse to start.
      */
     public static MemberStart of(final Path directory, final WalReport found, final CorruptionPolicy policy)
     {
         final Path snapshots = directory.resolve(MemberDirectory.SNAPSHOT_DIRECTORY);
+        final List<String> before = namesIn(directory, snapshots);
+        try
+        {
+            return rehearse(directory, snapshots, found, policy);
+        }
+        catch (final StorageException ex)
+        {
+            if (!namesIn(directory, snapshots).containsAll(before))
+            {
+                throw new IllegalStateException("a running node has removed files from " + directory + " while they " +
+                    "were read: try again, or stop the node", ex);
+            }
+            throw ex;
+        }
+    }
+
+    private static List<String> namesIn(final Path... directories)
+    {
+        return Stream.of(directories).filter(ReadOnlyStorage::isPresent)
+            .flatMap(directory -> Stream.of(new ReadOnlyStorage(directory).list())).toList();
+    }
+
+    private static MemberStart rehearse(
+        final Path directory, final Path snapshots, final WalReport found, final CorruptionPolicy policy)
+    {
         // Any member may start on a directory that names none.
         final IdentityFile.Identity owner =
             Objects.requireNonNullElse(found.identity(), new IdentityFile.Identity(0, 0, 1, 0));

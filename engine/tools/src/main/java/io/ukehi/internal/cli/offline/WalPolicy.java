@@ -4,8 +4,6 @@ import io.ukehi.internal.inspect.WalReport;
 import io.ukehi.internal.log.DoubtFile;
 import io.ukehi.internal.log.RecoveryReport;
 import io.ukehi.internal.replica.MemberStart;
-import io.ukehi.internal.replica.MissingEntriesException;
-import io.ukehi.log.CorruptionException;
 import io.ukehi.log.CorruptionPolicy;
 import io.ukehi.log.StorageException;
 import java.io.PrintStream;
@@ -56,13 +54,9 @@ final class WalPolicy
         {
             describe(StartRehearsal.of(directory, found, policy), out);
         }
-        catch (final CorruptionException | MissingEntriesException ex)
-        {
-            out.println("a node would    refuse to start: " + ex.getMessage());
-        }
         catch (final StorageException ex)
         {
-            throw new IllegalStateException("a node cannot start on " + directory + ": " + ex.getMessage());
+            out.println("a node would    refuse to start: " + ex.getMessage());
         }
     }
 
