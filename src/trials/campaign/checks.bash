@@ -1,0 +1,89 @@
+# What a run checks beyond the recovery after each round.
+
+# The clients map the streams of a member's present driver: uses_ipc MEMBER
+uses_ipc() { grep -qE "/shm$1/aeron/publications/[^ ]*$" "/proc/$(< clients.pid)/maps"; } 2> /dev/null
+
+check_ipc()
+{
+    local id
+    [ "$IPC" = 1 ] || return 0
+    for id in "${beside[@]}"; do await 30 uses_ipc "$id" || bad "round $round: no client is on IPC to member $id"; done
+}
+
+end_clients()
+{
+    : > stop
+    await "$patience_s" test ! -e clients.pid && return
+    bad "the clients do not end"
+    signal QUIT clients
+    sleep 1
+    signal KILL clients
+}
+
+# A feature that was drawn but had no effect would let a run claim more than it has shown.
+check_features()
+{
+    local id
+    for id in $ids; do
+        grep -q " BUILD $work/$(build_of "$id")/" "$OUT/member$id.log" || bad "member $id has not run its release"
+        [ "$SECURE" = 0 ] || await 10 has_certificate "$id" || bad "member $id shows no certificate"
+    done
+    [ "$KILL_CLIENTS" = 0 ] || grep -q ' KILLED clients' "$OUT/events.log" || bad "no fault has killed the clients"
+    [ "$ARCHIVE_FAULTS" = none ] || grep -q 'cannot archive' "$OUT"/member*.log ||
+        bad "no member has reported a fault of the archive"
+}
+has_certificate() { http "$1" /status | grep -q certificateEnd; }
+
+# Sets states to the different pairs of index and digest that the members have.
+are_equal()
+{
+    local id
+    states=$(for id in $ids; do http "$id" /status || echo '{}'; done |
+        jq -r '"\(.appliedIndex) \(.stateDigest)"' | sort -u)
+    [[ $states != *$'\n'* && $states != null* ]]
+}
+
+# Stops the members. They must have one state, and the archive must lead to it from its first entry.
+check_states()
+{
+    local states id index digest replayed
+    await 30 are_equal || { bad "the members end with these indexes and digests:" $states; return; }
+    read -r index digest <<< "$states"
+    : > over
+    for id in $ids; do (lock "$id"; end "$id" TERM); done
+    ukehi archive archive > "$OUT/archive.txt" 2>&1 || bad "ukehi archive: $(tail -n 3 "$OUT/archive.txt")"
+    if replayed=$(ukehi replay archive --jar campaign.jar --machine campaign.Bank --from 1 --to "$index" --quiet 2>&1) &&
+        [[ $replayed = *"entry $index, state digest $digest"* ]]
+    then
+        good "all members have $digest at $index, and so has a replay of the archive"
+    else
+        bad "the members have $digest at $index, and the archive gives: ${replayed:0:400}"
+    fi
+}
+
+check_journal()
+{
+    "$jdk/bin/java" -Xmx2g -cp "$(class_path new)" campaign.Checker "$OUT/journal" \
+        "$(count ' KILLED clients' "$OUT/events.log")" > "$OUT/checker.txt" 2>&1 ||
+        bad "the journal: $(grep -v -e '^good: ' -e '^commands=' "$OUT/checker.txt")"
+}
+
+# A member may stop because its own disk is full, as the manual says. Each other reason is a finding.
+check_stops()
+{
+    local line
+    while read -r line; do
+        [[ $line =~ 'No space left'|StorageFullException && $line != *"$work/archive"* ]] || bad "$line"
+    done < <(grep ' STOPPED member' "$OUT/events.log")
+}
+
+figures()
+{
+    echo "$(cut -d' ' -f2- "$OUT/drawn.txt") rounds=$round $(grep '^commands=' "$OUT/checker.txt")" \
+        "faults=$(awk '$2 == "FAULT" { print $3 }' "$OUT/events.log" | sort | uniq -c |
+            awk '{ all += $1; kinds = kinds "," $2 ":" $1 } END { print all + 0 kinds }')" \
+        "own_stops=$(count ' STOPPED member' "$OUT/events.log")" \
+        "archive_errors=$(count ' ERROR .*cannot archive' "$OUT"/member*.log)" \
+        "commit_after_healing_ms=$longest_commit_ms status_after_healing_ms=$longest_status_ms" \
+        "slowest_start_ms=$(slowest_start)"
+}
