@@ -27,12 +27,21 @@ check_features()
     for id in $ids; do
         grep -q " BUILD $work/$(build_of "$id")/" "$OUT/member$id.log" || bad "member $id has not run its release"
         [ "$SECURE" = 0 ] || await 10 has_certificate "$id" || bad "member $id shows no certificate"
+        await 10 has_its_write_mode "$id" || bad "member $id does not have its write mode"
     done
     [ "$KILL_CLIENTS" = 0 ] || grep -q ' KILLED clients' "$OUT/events.log" || bad "no fault has killed the clients"
-    [ "$ARCHIVE_FAULTS" = none ] || grep -q 'cannot archive' "$OUT"/member*.log ||
-        bad "no member has reported a fault of the archive"
+    [[ ! $ARCHIVE_FAULTS =~ full|both ]] || is_full_archive_reported || bad "no member has reported a full archive"
+    [[ ! $ARCHIVE_FAULTS =~ absent|both ]] || is_absent_archive_reported || bad "no member has reported an absent archive"
 }
 has_certificate() { http "$1" /status | grep -q certificateEnd; }
+
+# A member maps a segment for writing only in the mode MAPPED.
+has_its_write_mode()
+{
+    local mode=SYSTEM_CALL
+    ! grep -qE " rw-s .*/disk$1/data/wal-[0-9]+\.seg" "/proc/$(< "$1.pid")/maps" || mode=MAPPED
+    [[ $(grep ' START ' "$OUT/member$1.log" | tail -n 1) = *" $mode" ]]
+} 2> /dev/null
 
 # Sets states to the different pairs of index and digest that the members have.
 are_equal()
@@ -85,5 +94,5 @@ figures()
         "own_stops=$(count ' STOPPED member' "$OUT/events.log")" \
         "archive_errors=$(count ' ERROR .*cannot archive' "$OUT"/member*.log)" \
         "commit_after_healing_ms=$longest_commit_ms status_after_healing_ms=$longest_status_ms" \
-        "slowest_start_ms=$(slowest_start)"
+        "highest_load=$highest_load highest_steal_percent=$highest_steal_percent slowest_start_ms=$(slowest_start)"
 }

@@ -154,13 +154,23 @@ fault_full()
     is_own_disk "$m" && rm -f "disk$m"/filler* && sync -f "disk$m"
 }
 
-# A healthy archive may be ten seconds behind, so a member need not notice a shorter fault.
+is_full_archive_reported() { grep -q 'cannot archive.*No space left' "$OUT"/member*.log; }
+is_absent_archive_reported() { grep -qE 'cannot archive.*(vanished|Read-only)' "$OUT"/member*.log; }
+
+# A healthy archive may be ten seconds behind, so a member need not notice a shorter fault. Other faults may keep all
+# members from writing, so the first one of its kind stays until a member has met it: archive_fault_lasts full|absent
+archive_fault_lasts()
+{
+    lasts $((10000 + ms))
+    until [ -e healed ] || "is_$1_archive_reported"; do sleep 0.5; done
+}
+
 fault_archivefull()
 {
     lock archive
     [ ! -e healed ] || return 0
     cat /dev/zero > archive/filler 2> /dev/null
-    lasts $((12000 + ms))
+    archive_fault_lasts full
     rm archive/filler
 }
 
@@ -170,6 +180,6 @@ fault_archiveabsent()
     lock archive
     [ ! -e healed ] || return 0
     mount -t tmpfs -o ro,mode=755 absent archive || { bad "the campaign cannot hide the archive"; return; }
-    lasts $((12000 + ms))
+    archive_fault_lasts absent
     umount -l archive
 }

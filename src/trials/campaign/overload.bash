@@ -1,4 +1,5 @@
 # Evidence that tells an overloaded machine from a cluster that is slow by its own fault.
+highest_load=0 highest_steal_percent=0
 
 # Prints the ticks that the host of this virtual machine has taken away, and all ticks.
 cpu_ticks() { awk '$1 == "cpu" { print $9, $2 + $3 + $4 + $5 + $6 + $7 + $8 + $9 }' /proc/stat; }
@@ -21,10 +22,13 @@ measure_machine()
     local before=($1) after=($(cpu_ticks))
     steal_percent=$((100 * (after[0] - before[0]) / (after[1] - before[1] + 1)))
     read -r load _ < /proc/loadavg
+    load=${load%.*}
     start_ms=$(slowest_start "$2")
+    ((load < highest_load)) || highest_load=$load
+    ((steal_percent < highest_steal_percent)) || highest_steal_percent=$steal_percent
 }
 
 # Members that spin would raise the load too, and a fault could slow their starts. So neither counts alone.
-is_overloaded() { ((steal_percent >= 25 || (${load%.*} >= 3 * $(nproc) && start_ms >= 10000))); }
+is_overloaded() { ((steal_percent >= 25 || (load >= 3 * $(nproc) && start_ms >= 10000))); }
 
 machine_text() { echo "load $load on $(nproc) CPUs, $steal_percent % steal time, slowest start $start_ms ms"; }
