@@ -134,7 +134,8 @@ final class Leadership implements LeaderRole
      */
     int doProgress()
     {
-        final int workCount = commit();
+        // Under load every cycle may commit something, and a change of the members must still go on.
+        final int workCount = changes.doWork() + plan.doWork() + commit();
         return state.isLeader() ? workCount + reads.doProgress() : workCount;
     }
 
@@ -160,12 +161,11 @@ final class Leadership implements LeaderRole
                 {
                     replicators.tellCommitIndexSoon();
                 }
-                // Under load every cycle may commit something, and a change of the members must still go on.
-                return 1 + changes.doWork() + plan.doWork();
+                return 1;
             }
             CoverageMark.OLD_TERM_NOT_COMMITTED.hit();
         }
-        return changes.doWork() + plan.doWork();
+        return 0;
     }
 
     /** Handles a message of this term to its leader. */
