@@ -16,12 +16,6 @@ for id in 1 2 3; do start $id "$(members 1 2 3)"; done
 await_leader "$(clients 1 2 3)"
 begin_load writes "${RATE:-1000}"
 
-status() { curl --noproxy '*' -fs -m 2 "http://localhost:$((PORT + 100 + $1))/status"; }
-field() { sed -n "s/.*\"$1\":\"\?\([0-9a-z]*\).*/\1/p"; }
-is_back() { curl --noproxy '*' -fs -m 2 "http://localhost:$((PORT + 100 + $1))/health/ready" > /dev/null; }
-# A member's status has its index and its digest of one moment.
-sample() { local text; text=$(status "$1") && echo "$(field appliedIndex <<< "$text") $(field stateDigest <<< "$text")"; }
-
 for kill in $(seq "$kills"); do
     case $((kill * 10 / kills)) in
         2) [ -n "${absent:-}" ] || { mount --bind empty archive; absent=1; } ;;

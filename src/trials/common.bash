@@ -9,7 +9,8 @@ last_release=7c5bded2
 [ -z "${OLD:-}" ] || OLD=$(cd "$OLD" && pwd) || exit 2
 trials=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 tree=$(cd "${CHECKOUT:-$trials/../..}" && pwd) || exit 2
-jar=$(ls "$tree"/engine/target/ukehi-engine-*.jar 2> /dev/null | grep -v -E 'tests|sources|javadoc' | head -n 1)
+jar_of() { ls "$1"/engine/target/ukehi-engine-*.jar 2> /dev/null | grep -v -E 'tests|sources|javadoc' | head -n 1; }
+jar=$(jar_of "$tree")
 jdk=$(grep -lsE 'JAVA_VERSION="(2[1-9]|[3-9][0-9])' "${JAVA_HOME:-/none}/release" /usr/lib/jvm/*/release | head -n 1)
 jdk=${jdk%/release}
 [ -n "$jar" ] || { echo "there is no jar in $tree/engine/target: run ./ukehi --version there" >&2; exit 2; }
@@ -81,6 +82,8 @@ stop()
     unset "pids[$1]"
 }
 
+has_ended() { ! kill -0 "${pids[$1]}" 2> /dev/null; }
+
 # Tries a command until it succeeds: await SECONDS COMMAND...
 await()
 {
@@ -93,11 +96,39 @@ await()
 leads() { ukehi status -e "$1" 2> /dev/null | grep -q ' leader '; }
 await_leader() { await 40 leads "$1" || { bad "there is no leader at $1"; exit; }; }
 
+# Asks a member over HTTP, which is faster than a command: status ID | field NAME, is_back ID, sample ID
+status() { curl --noproxy '*' -fs -m 2 "http://localhost:$((PORT + 100 + $1))/status"; }
+field() { sed -n "s/.*\"$1\":\"\?\([0-9a-z]*\).*/\1/p"; }
+is_back() { curl --noproxy '*' -fs -m 2 "http://localhost:$((PORT + 100 + $1))/health/ready" > /dev/null; }
+# A member's status has its index and its digest of one moment.
+sample()
+{
+    local text
+    text=$(status "$1") && echo "$(field appliedIndex <<< "$text") $(field stateDigest <<< "$text")"
+}
+# Whether none of three members has received an unencrypted datagram for ten seconds.
+are_quiet() { [ "$(ukehi status | grep -cE 'takes plain datagrams: .*none for [1-9][0-9]+ s')" = 3 ]; }
+
 # Runs a Java program of this directory against the jars: java SECONDS FILE [ARGUMENT...]
 java()
 {
     timeout -s KILL "$1" "$jdk/bin/java" --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED -XX:TieredStopAtLevel=1 \
         -XX:ErrorFile="$work/crash.txt" ${JAVA_FLAGS:-} -cp "$jar:$tree/engine/target/lib/*" "$trials/$2" "${@:3}"
+}
+
+# Compiles a program of this directory that a trial starts often: compile FILE
+compile()
+{
+    classes=$work/classes
+    "$jdk/bin/javac" -J-XX:TieredStopAtLevel=1 -proc:none -cp "$jar:$tree/engine/target/lib/*" -d "$classes" \
+        "$trials/$1" || exit 2
+    use_engine "$tree"
+}
+# Sets "jvm" to the command that runs the compiled program with the engine of a built tree: use_engine TREE
+use_engine()
+{
+    jvm=("$jdk/bin/java" --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED -XX:TieredStopAtLevel=1 -Xmx512m
+        -cp "$classes:$(jar_of "$1"):$1/engine/target/lib/*")
 }
 
 # Good if a program exits with 0: judge SECONDS WHAT-IS-GOOD FILE [ARGUMENT...]

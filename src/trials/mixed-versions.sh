@@ -48,7 +48,6 @@ stops()
     fi
     stop "$1"
 }
-has_ended() { ! kill -0 "${pids[$1]}" 2> /dev/null; }
 
 # Member 3 stays away, so the configuration keeps a format that the older version reads.
 start_secured() { for id in 1 2; do UKEHI_SECURITY_DIR=pki/host start "$id" "$members"; done; }

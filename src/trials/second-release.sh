@@ -3,9 +3,7 @@
 # throws. Customers buy tickets throughout: each must be served, and no ticket may change. BoxOffice.java has the builds.
 . "$(dirname "$0")/common.bash"
 export UKEHI_CLIENT_ENDPOINTS=$(clients 1 2 3)
-classpath="$work:$jar:$tree/engine/target/lib/*"
-"$jdk/bin/javac" -proc:none -cp "$classpath" -d "$work" "$trials/BoxOffice.java" || exit 2
-jvm=("$jdk/bin/java" --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED -XX:TieredStopAtLevel=1 -Xmx512m -cp "$classpath")
+compile BoxOffice.java
 
 # Starts a member with a build, in place of the one that runs: deploy BUILD ID
 deploy()
@@ -17,7 +15,6 @@ deploy()
     pids[$2]=$!
 }
 has_opened() { grep -q 'the box office is open' "$1.log"; }
-has_ended() { ! kill -0 "${pids[$1]}" 2> /dev/null; }
 await_open() { await 30 has_opened "$1" || { bad "member $1 is not ready: $(tail -n 5 "$1.log")"; exit; }; }
 is_healthy() { ukehi status > status.txt 2>&1; }
 

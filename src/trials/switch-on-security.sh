@@ -27,7 +27,6 @@ refused()
         bad "ukehi ${*:2}: $(cat said.txt)"
     fi
 }
-are_quiet() { [ "$(ukehi status | grep -cE 'takes plain datagrams: .*none for [1-9][0-9]+ s')" = 3 ]; }
 has_one_named_session() { [ "$(ukehi wal dump "$work/3" | grep -c 'type 10')" = 1 ]; }
 
 # Copies files of another CA to all, and gives them time to read those: take FILE...
