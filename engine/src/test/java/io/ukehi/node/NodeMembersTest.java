@@ -213,7 +213,7 @@ class NodeMembersTest
             Await.await(() -> leader.members().join().text().contains("silent"));
             final AdminResult refused = leader.removeMember(other).get(10, TimeUnit.SECONDS);
             assertEquals(AdminOutcome.WOULD_LOSE_QUORUM, refused.outcome());
-            assertTrue(refused.text().contains(" " + third + " do not answer"), refused.text());
+            assertTrue(refused.text().contains("member " + third + " does not answer"), refused.text());
             change(cluster, node -> node.removeMember(third));
         }
     }
