@@ -172,6 +172,13 @@ groups:
         annotations:
           summary: "The archive of {{ $labels.instance }} lacks entries for good"
           runbook: monitoring.md#alerts
+      - alert: UkehiClockOffset
+        expr: abs(ukehi_clock_offset_seconds) > 5
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Cluster time at {{ $labels.instance }} differs from the clocks by {{ $value | humanizeDuration }}"
+          runbook: monitoring.md#alerts
       - alert: UkehiSlowDisk
         expr: histogram_quantile(0.99, rate(ukehi_force_duration_seconds_bucket[5m])) > 0.05
         for: 5m

@@ -166,6 +166,18 @@ tests:
         exp_samples:
           - {labels: '{alertname="UkehiArchiveBehind", instance="b"}', value: 1}
           - {labels: '{alertname="UkehiArchiveGap", instance="c"}', value: 1}
+  - name: cluster time is ahead of the clocks, or behind them
+    interval: 15s
+    input_series:
+      - {series: 'ukehi_clock_offset_seconds{job="pods", instance="a"}', values: 0.3x40}
+      - {series: 'ukehi_clock_offset_seconds{job="pods", instance="b"}', values: -7200x40}
+      - {series: 'ukehi_clock_offset_seconds{job="pods", instance="c"}', values: 20x40}
+    promql_expr_test:
+      - expr: count by (alertname, instance, identity, group) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="UkehiClockOffset", instance="b"}', value: 1}
+          - {labels: '{alertname="UkehiClockOffset", instance="c"}', value: 1}
   - name: states are disputed or have differed, a command has failed or waits, and replies differ
     interval: 15s
     input_series:

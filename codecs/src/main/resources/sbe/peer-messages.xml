@@ -11,10 +11,10 @@
   (the field `senderRunId`) to every block. Version 3 (release 0.3.0) appends the sender's term, the state of its log and disk, and its
   monotonic time to Introduction. Version 4 (release 0.4.0) appends the sender's capacities for timers and kept replies to it.
   Version 5 (release 0.5.0) appends the lowest state machine version that the sender runs, and adds CheckReport and
-  DigestTrail.
+  DigestTrail. Version 6 (release 0.6.0) adds no field. It tells the leader that the sender lets unique ids jump at a restore.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
-                   package="io.ukehi.codecs.peer" id="1" version="5" semanticVersion="1.4"
+                   package="io.ukehi.codecs.peer" id="1" version="6" semanticVersion="1.5"
                    description="Messages between the nodes of a cluster" byteOrder="littleEndian">
     <types>
         <composite name="messageHeader" description="Identifies the message and its schema">

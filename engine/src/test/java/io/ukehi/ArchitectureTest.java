@@ -381,7 +381,8 @@ class ArchitectureTest
             packageOf("internal.bridge"))
             .and().haveNameNotMatching(".*\\.fencing\\.(FileFencingGuard|GuardFile).*")
             .and().doNotHaveFullyQualifiedName(SettingsFile.class.getName())
-            .and().haveNameNotMatching(".*\\.archive\\.(FileArchive|Archive|Timelines|Pruning|Recording)(\\$.*)?")
+            .and().haveNameNotMatching(
+                ".*\\.archive\\.(FileArchive|Archive|Timelines|Pruning|Recording|History)(\\$.*)?")
             .and().haveNameNotMatching(".*\\.replay\\.(Replay|ArchiveReader)")
             // Unit tests call it, with the file of a stored description.
             .and().doNotHaveFullyQualifiedName("io.ukehi.records.Schema")

@@ -72,6 +72,31 @@ class NodeContextTest
         return assertThrows(ConfigurationException.class, context::conclude).problems();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "archive.retention, 1M, 30d", "archive.retention, 6m, min", "archive.retention, 6 M, 30d",
+        "archive.retention, 6mo, 30d", "archive.retention, 4w, 30d", "archive.retention, P1M, 30d",
+        "archive.retention, 30, 30d", "keys.retention, 1M, 30d", "archive.length, 500, g", "archive.backlog, 4, g",
+        "archive.dir, s3://bucket/ukehi, /mnt/archive", "archive.dir, nas:/export, /mnt/archive",
+        "archive.dir, backup@nas.example:ukehi, /mnt/archive", "archive.dir, [fd00::1]:/export, /mnt/archive",
+        "archive.dir, //no-such-nas/archive, /mnt/archive", "data.dir, s3://bucket, plain path"})
+    void shouldNotGuessAValueThatCanLoseData(final String name, final String value, final String advice)
+    {
+        file.setProperty("ukehi." + name, value);
+        final String problem = problems(context().memberId(2).members(MEMBERS)).toString();
+        assertTrue(problem.contains("ukehi." + name) && problem.contains(advice), problem);
+    }
+
+    @Test
+    void shouldTakeMinutesWhereTheyAreClear()
+    {
+        file.setProperty("ukehi.archive.retention", "90 min");
+        file.setProperty("ukehi.keys.retention", "10m");
+        assertEquals(TimeUnit.MINUTES.toNanos(90), good().conclude().archiveRetentionNs());
+        assertEquals(TimeUnit.MINUTES.toNanos(10), good().conclude().keysRetentionNs());
+        assertEquals(1, problems(good().archiveDirectoryName("s3://bucket")).size());
+    }
+
     @Test
     void shouldCompareTailAndLagOnlyWhenBothAreSet()
     {

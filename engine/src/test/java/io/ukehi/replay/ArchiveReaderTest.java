@@ -1,12 +1,14 @@
 package io.ukehi.replay;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.Await;
 import io.ukehi.client.AsyncClient;
 import io.ukehi.client.ClientContext;
+import io.ukehi.internal.cli.offline.RestoreCommand;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.NodeCounters;
@@ -21,12 +23,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import org.agrona.CloseHelper;
+import org.agrona.IoUtil;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /** A read model that was down catches up from the archive, and goes on with the running member. */
 @Tag("cluster")
@@ -54,13 +59,18 @@ class ArchiveReaderTest
         return root.resolve("archive");
     }
 
+    private String members()
+    {
+        return "1=localhost:" + ports[0] + ":" + ports[1];
+    }
+
     /** A member that stops archives all its entries. */
     private void restart()
     {
         close();
         node = UkehiNode.launch(new NodeContext()
             .memberId(1)
-            .members("1=localhost:" + ports[0] + ":" + ports[1])
+            .members(members())
             .dataDirectoryName(root.resolve("data").toString())
             .archiveDirectoryName(archive().toString())
             .segmentLength(2 * 1024 * 1024)
@@ -132,6 +142,34 @@ class ArchiveReaderTest
 
             return subscriber.position();
         }
+    }
+
+    @Test
+    void shouldFollowARestoreAndDeliverNothingThatItHasUndone()
+    {
+        restart();
+        pay(4);
+        close();
+        final List<Position> positions = new ArrayList<>();
+        ArchiveReader.messages(archive(), new Bank(), Bank.TOPIC, Position.FIRST, PAID::decode,
+            (paid, index, next) -> positions.add(next));
+        IoUtil.delete(root.resolve("data").toFile(), false);
+        assertEquals(0, new CommandLine(new RestoreCommand()).execute(archive().toString(), "--to", "" + indexes.get(1),
+            "--members", members(), "--member", "1", "--directory", root.resolve("data").toString()));
+        restart();
+        node.submit(COMMANDS.encode(new Bank.Pay("ann", 100))).join();
+        pay(1);
+        close();
+
+        final List<Long> balances = new ArrayList<>();
+        final Function<Position, Position> reader = from -> ArchiveReader.messages(
+            archive(), new Bank(), Bank.TOPIC, from, PAID::decode, (paid, index, next) -> balances.add(paid.balance()));
+        assertNotEquals(positions.getFirst().history(), reader.apply(positions.getFirst()).history());
+        reader.apply(positions.get(1));
+        assertThrows(OtherHistoryException.class, () -> reader.apply(positions.get(2)));
+        assertEquals(List.of(2L, 102L, 103L, 102L, 103L), balances);
+        assertThrows(OtherHistoryException.class, () -> ArchiveReader.commands(
+            archive(), new Bank(), new Position(positions.getFirst().history(), indexes.get(2) + 1, 0), null));
     }
 
     @Test

@@ -1,17 +1,37 @@
 package io.ukehi.replay;
 
 import io.ukehi.records.Tag;
+import io.ukehi.statemachine.ForwardingStateMachine;
 import io.ukehi.typed.Context;
 import io.ukehi.typed.MessageType;
 import io.ukehi.typed.Refused;
 import io.ukehi.typed.Table;
 import io.ukehi.typed.TypedMachine;
 import java.time.Duration;
+import java.util.stream.IntStream;
 
 /** A typed machine with refusals, timers and messages, in several builds. */
 public final class Bank extends TypedMachine<Bank.Command, String, Long>
 {
     static final long TOPIC = 9;
+
+    /** A build that charges a fee, for commands that name a class. */
+    public static final class WithFee extends ForwardingStateMachine
+    {
+        public WithFee()
+        {
+            super(new Bank(Change.FEE));
+        }
+    }
+
+    /** A build that gives other reasons, for commands that name a class. */
+    public static final class WithWords extends ForwardingStateMachine
+    {
+        public WithWords()
+        {
+            super(new Bank(Change.WORDS));
+        }
+    }
 
     /** The commands. */
     public sealed interface Command
@@ -32,6 +52,12 @@ public final class Bank extends TypedMachine<Bank.Command, String, Long>
     /** The first build throws. */
     @Tag(3)
     public record Audit(String account) implements Command
+    {
+    }
+
+    /** Opens many accounts, writes each of them twice, and closes every third again. */
+    @Tag(4)
+    public record Open(int count) implements Command
     {
     }
 
@@ -79,6 +105,11 @@ public final class Bank extends TypedMachine<Bank.Command, String, Long>
             {
                 closing.put(context.index(), close.account);
                 context.schedule(context.index(), Duration.ofMillis(1));
+            }
+            case Open open ->
+            {
+                IntStream.range(0, 2 * open.count).forEach(i -> balances.put("n" + i % open.count, (long)i));
+                IntStream.range(0, open.count / 3).forEach(i -> balances.remove("n" + 3 * i));
             }
             case Audit audit ->
             {

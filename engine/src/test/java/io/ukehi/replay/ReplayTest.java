@@ -1,6 +1,7 @@
 package io.ukehi.replay;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -27,9 +28,11 @@ import io.ukehi.table.TableMachine;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.json.JSONObject;
@@ -179,7 +182,7 @@ class ReplayTest
     @EnumSource(names = {"NONE", "AUDITS"})
     void shouldCompareTheRecordOfAFailureThatComesAfterItsEntryWasApplied(final Bank.Change change)
     {
-        try (Timelines timelines = new Timelines(root.resolve("archive"), Timelines.ONLY_GROUP))
+        try (Timelines timelines = new Timelines(root.resolve("archive"), Timelines.ONLY_GROUP, List.of()))
         {
             final Recording recording = timelines.open().getFirst().recordings().getFirst();
             final long[] end = {failedIndex};
@@ -275,6 +278,46 @@ class ReplayTest
     }
 
     @Test
+    void shouldProveARestoreWithTheUsersBuildBeforeItWrites(@TempDir final Path restored)
+    {
+        final String[] args = {"--members", MEMBERS, "--directory", restored + "/new", "--machine"};
+        print(new RestoreCommand(), root, 1, args, Bank.WithFee.class.getName(), "--to", "latest");
+        assertFalse(Files.exists(restored.resolve("new")));
+
+        final String printed =
+            print(new RestoreCommand(), root, 0, args, Bank.class.getName(), "--to", "" + firstIndex);
+        assertTrue(printed.matches("(?s).*last command is .*\"amount\":10}.*left out is .*\"amount\":-11}.*" +
+            "this build reaches entry " + firstIndex + ".*"), printed);
+    }
+
+    @Test
+    void shouldFailForOtherRepliesOnlyOnRequest()
+    {
+        print(0, "--quiet", "--machine", Bank.WithWords.class.getName());
+        print(1, "--quiet", "--machine", Bank.WithWords.class.getName(), "--same-replies");
+        print(0, "--quiet", "--machine", Bank.class.getName(), "--same-replies");
+    }
+
+    @Test
+    @Tag("long")
+    void shouldShowEachRowOfABulkCommandOnce(@TempDir final Path bulk)
+    {
+        final int count = 30_000;
+        try (UkehiNode node = launch(bulk, new Bank()))
+        {
+            submit(node, new Bank.Open(count));
+        }
+
+        assertEquals(IntStream.range(0, count)
+            .mapToObj(i -> new ReplayStep.Row(1, "n" + i, 0 == i % 3 ? null : (Long)(long)(count + i))).toList(),
+            steps(Replay.of(bulk.resolve("archive")), new Bank()).getFirst().rows());
+        final JSONObject line = new JSONObject(
+            print(new ReplayCommand(), bulk, 0, new String[]{"--machine", Bank.class.getName()}, "--key", "n4711"));
+        assertEquals(count + 4711, line.query("/rows/0/value"));
+        assertEquals(count - 1, line.getInt("otherRows"));
+    }
+
+    @Test
     @Tag("long")
     void shouldCompileTheProgramOfTheManual(@TempDir final Path classes)
     {
@@ -283,14 +326,20 @@ class ReplayTest
 
     private static String print(final int exitCode, final String... args)
     {
+        return print(new ReplayCommand(), root, exitCode, args);
+    }
+
+    private static String print(
+        final Object tool, final Path directory, final int exitCode, final String[] args, final String... more)
+    {
         final PrintStream out = System.out;
         final ByteArrayOutputStream printed = new ByteArrayOutputStream();
         System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
         try
         {
-            assertEquals(exitCode, new CommandLine(new ReplayCommand())
-                .setExecutionExceptionHandler((failure, command, parsed) -> 1).execute(Stream.concat(
-                Stream.of(root.resolve("archive").toString()), Stream.of(args)).toArray(String[]::new)));
+            assertEquals(exitCode, new CommandLine(tool).setExecutionExceptionHandler((failure, command, parsed) -> 1)
+                .execute(Stream.of(new String[]{directory.resolve("archive").toString()}, args, more)
+                .flatMap(Stream::of).toArray(String[]::new)));
         }
         finally
         {

@@ -2,7 +2,7 @@ package io.ukehi.sim;
 
 import java.util.List;
 
-/** The archive, broken on purpose. {@link Archives} must notice. */
+/** The archive, broken on purpose. {@link Archives} or {@link Histories} must notice. */
 final class ArchiveMutants
 {
     private ArchiveMutants()
@@ -14,22 +14,48 @@ final class ArchiveMutants
         return List.of(
             of("entries that are not committed are archived", 114, "replica/ArchiveFeed",
                 "Math.min(replica.raft().commitIndex(), log.durableIndex())", "log.durableIndex()"),
-            of("no log is kept for the archive", 114, "replica/Retention", "null == archive || isTight", "true"),
+            of("no log is kept for the archive", 114, "replica/Retention", "null == archive ?", "true ?"),
             of("a gap is not reported", 114, "archive/Archiver",
                 "file.first() > end.last() + 1 && !", "false && !"),
             of("no snapshot follows a gap", 114, "archive/Archiver", "nowNs - changedNs >= GAP_WAIT_NS", "false"),
             of("the log for the archive has no limit", 115, "replica/ArchiveFeed",
                 "log.indexBefore(log.lastIndex() + 1, backlogLength)", "0"),
-            of("the log for the archive fills the disk", 115, "replica/Retention",
-                "null == archive || isTight", "null == archive"),
+            of("the log for the archive fills the disk", 115, "replica/ArchiveFeed",
+                "return isGivenUp ?", "return false ?"),
             of("no member takes over", 116, "archive/Archiver", "link.lagNs < waitNs ||", "true ||"),
             of("members write the same draft", 116, "archive/Archiver",
                 "draftPrefix() + Long.toHexString(member.runId) + \"-\" + kind", "kind"),
             of("clusters share a history", 116, "archive/History", "toHexDigits(identity)", "toHexDigits(1L)"),
             of("retention goes by the newest snapshot", 117, "archive/Pruning",
-                "snapshot.timeNs() <= keptFromNs && ", ""),
+                "0 == policy.retentionNs() || times", "true || times"),
             of("retention removes entries after its snapshot", 117, "archive/Pruning",
-                "log.last() <= base.last()", "log.first() <= base.last()"));
+                "log.last() <= base.last()", "log.first() <= base.last()"),
+            ofHistories("a history does not name its parent", 124, "internal/archive/Archiver",
+                "null != parent &&", "false &&"),
+            ofHistories("latest means a history that was given up", 124, "internal/archive/Range",
+                "Moment.LATEST != to || !line.isGivenUp()", "Moment.LATEST != to || 1 == line.parts().size()"),
+            ofHistories("a rehearsal archives", 125, "internal/replica/ArchiveFeed",
+                "Rehearsal.is(replica.raft().clusterIdentity())", "false"),
+            ofHistories("a copy continues the history", 125, "internal/archive/Admission",
+                "known.isEmpty() ||", "true ||"),
+            ofHistories("a step of the clocks is not recorded", 126, "internal/consensus/Raft",
+                "leadership.appender.onCycle();", ""),
+            ofHistories("a later step does not correct earlier times", 126, "internal/archive/TimesOfDay",
+                "stepOf(next.ns + stepOf(leapAfter(k)))", "next.ns"),
+            ofHistories("a line forgets its parent's later corrections", 126, "internal/archive/TimesOfDay",
+                "branches.put(branchIndex, corrections[segmentOf(branchIndex)]);", ""),
+            ofHistories("ids go on after a restore", 127, "table/DeferredServices",
+                "countNewRestores() * ID_JUMP", "0"),
+            ofHistories("ids jump equally far at each restore", 127, "table/DeferredServices",
+                "countNewRestores() * ID_JUMP", "Math.min(1, countNewRestores()) * ID_JUMP"),
+            ofHistories("retention goes by cluster time", 117, "internal/archive/Pruning",
+                "times.elapsedNs(snapshot, end)", "end.timeNs() - snapshot.timeNs()"));
+    }
+
+    private static Mutant ofHistories(
+        final String rule, final int row, final String file, final String from, final String to)
+    {
+        return new Mutant("histories: " + rule, row, file, from, to).huntedBy("sim.Histories");
     }
 
     private static Mutant of(final String rule, final int row, final String file, final String from, final String to)

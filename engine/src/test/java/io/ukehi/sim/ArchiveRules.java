@@ -111,6 +111,10 @@ final class ArchiveRules implements SimArchive.Witness
     @Override
     public void onPublish(final String name, final byte[] bytes)
     {
+        if (isNote(name))
+        {
+            return;
+        }
         final UnsafeBuffer file = new UnsafeBuffer(bytes);
         if (name.endsWith(".backup"))
         {
@@ -142,8 +146,12 @@ final class ArchiveRules implements SimArchive.Witness
     public void onDelete(final String name)
     {
         final ArchivePolicy policy = world.policy;
+        check(!earlierFiles.containsKey(name), "a cluster leaves the files of another one alone", 0);
+        if (isNote(name))
+        {
+            return;
+        }
         final long last = lastIndexOf(name);
-        check(!earlierFiles.containsKey(name), "a cluster leaves the files of another one alone", last);
         final long promisedNs = ledger.getLast().clusterTimeNs - policy.retentionNs();
         final boolean isReplaced = ownFiles().filter(other -> other.endsWith(".backup") && !other.equals(name))
             .mapToLong(this::lastIndexOf)
@@ -154,7 +162,12 @@ final class ArchiveRules implements SimArchive.Witness
 
     private Stream<String> ownFiles()
     {
-        return world.archive.files.keySet().stream().filter(name -> !earlierFiles.containsKey(name));
+        return world.archive.files.keySet().stream().filter(name -> !earlierFiles.containsKey(name) && !isNote(name));
+    }
+
+    private static boolean isNote(final String name)
+    {
+        return !name.endsWith(".seg") && !name.endsWith(".backup");
     }
 
     private long lastIndexOf(final String name)

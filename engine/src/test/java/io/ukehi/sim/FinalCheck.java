@@ -5,6 +5,7 @@ import io.ukehi.fencing.FencingToken;
 import io.ukehi.internal.archive.ArchivePolicy;
 import io.ukehi.internal.archive.History;
 import io.ukehi.internal.archive.Moment;
+import io.ukehi.internal.archive.Range;
 import io.ukehi.internal.archive.Recording;
 import io.ukehi.internal.archive.Timeline;
 import io.ukehi.internal.checks.CheckPolicy;
@@ -267,7 +268,7 @@ final class FinalCheck extends SteppedCluster<FinalCheck.Member>
             "the final check: the archive gets the last entry");
         final Timeline timeline =
             new History(archive, "%016x".formatted(leader().link.identity)).contents().timeline();
-        return GroupRestore.of(Timeline.find(List.of(timeline), Moment.LATEST, Moment.LATEST), 0);
+        return GroupRestore.of(Range.find(List.of(timeline), Moment.LATEST, Moment.LATEST), 0);
     }
 
     private void restore(final GroupRestore restore)

@@ -153,8 +153,7 @@ final class MutantCatalogue
             "                pending.putAside();\n",
             "                pending.onAppliedTo(Long.MAX_VALUE, 0, superseded);\n");
         add(63, "a leader stamps the time of its own clock", "internal/consensus/Appender",
-            "state.clusterClock.stamp(\n" +
-            "            state.term(), state.epochNs() + state.wallCorrectionNs, state.log.lastClusterTimeNs())",
+            "state.clusterClock.stamp(state.term(), state.wallNs(), state.log.lastClusterTimeNs())",
             "Math.max(state.epochNs(), state.log.lastClusterTimeNs())");
         add(63, "a new leader goes by its wall clock", "internal/consensus/ClusterClock",
             "isEntryNews = isFollowing && ", "isEntryNews = false && isFollowing && ");

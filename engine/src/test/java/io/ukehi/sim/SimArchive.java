@@ -72,12 +72,12 @@ final class SimArchive implements ArchiveDirectory
     @Override
     public List<String> list(final String directory) throws IOException
     {
-        if (isAbsent || !directories.contains(directory))
+        if (isAbsent || !directory.isEmpty() && !directories.contains(directory))
         {
             return null;
         }
         mayFail();
-        final String prefix = directory + "/";
+        final String prefix = directory.isEmpty() ? "" : directory + "/";
 
         return Stream.of(files.keySet(), drafts.keySet(), directories).flatMap(Set::stream)
             .filter(name -> name.startsWith(prefix) && name.indexOf('/', prefix.length()) < 0)

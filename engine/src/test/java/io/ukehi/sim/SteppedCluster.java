@@ -214,6 +214,12 @@ abstract class SteppedCluster<M extends SteppedMember>
         return startNs + steps * stepNs;
     }
 
+    /** What the members' wall clocks show. */
+    long wallNs()
+    {
+        return timeNs();
+    }
+
     final void say(final String text)
     {
         story.append("\n  ").append(steps * stepNs / SimSettings.MS).append(" ms: ").append(text);

@@ -63,12 +63,15 @@ abstract class SteppedMember implements RunningMember, ReplicaListener, PeerLink
     ArchiveLink link;
     Archiver archiver;
     long bootId = 1;
+    /** Tells the files from a copy of them; 0 if the file system does not say. */
+    long origin;
     /** When the member starts if it is down. */
     long startDueNs = NEVER;
     /** The power fails after so many more operations of the disk; negative if it does not. */
     int operationsLeft = -1;
     private final SteppedCluster<?> cluster;
     private final List<Letter> inbox = new ArrayList<>();
+    private MemberStart start;
     private RaftConfig config;
     private PeerAdapter adapter;
     private long introductionDueNs;
@@ -144,7 +147,7 @@ abstract class SteppedMember implements RunningMember, ReplicaListener, PeerLink
     {
         startDueNs = NEVER;
         final SnapshotConfig owner = snapshotConfig();
-        final MemberStart start = new MemberStart(disk.faults(this), disk, id, logConfig().bootId(bootId), owner)
+        start = new MemberStart(disk.faults(this), disk, id, logConfig().bootId(bootId), owner).origin(origin)
             .open(random.nextLong() | 1, cluster::timeNs);
         log = start.log();
         store = start.snapshots();
@@ -175,11 +178,9 @@ abstract class SteppedMember implements RunningMember, ReplicaListener, PeerLink
     /** Gives this run an archiver, which the subclass runs. To be called in {@link #beforeStart()}. */
     final void archiveTo(final ArchiveDirectory archive, final ArchivePolicy policy, final ErrorHandler errors)
     {
-        final SnapshotConfig owner = store.config();
         link = new ArchiveLink();
         archiver = new Archiver(
-            new Archiver.Member(owner.clusterId(), owner.groupId(), 1, id, config.runId, disk, files()),
-            archive, policy, link, errors);
+            start.forArchive(config, 1, disk, files()), archive, policy, link, errors);
         replica.archive(link, policy.backlogLength());
     }
 
@@ -250,7 +251,7 @@ abstract class SteppedMember implements RunningMember, ReplicaListener, PeerLink
 
     private void cycle()
     {
-        replica.onCycle(cluster.timeNs(), cluster.timeNs());
+        replica.onCycle(cluster.timeNs(), cluster.wallNs());
         if (isReady())
         {
             talk();

@@ -102,6 +102,7 @@ public final class Swarm
         pairs.add(procedures.used);
         Reboots.simulate(seed);
         Archives.simulate(seed);
+        Histories.simulate(seed);
     }
 
     private synchronized void collect(final World world)

@@ -1,6 +1,7 @@
 package io.ukehi.replay;
 
 import io.ukehi.internal.archive.Moment;
+import io.ukehi.internal.archive.Range;
 import io.ukehi.internal.archive.Recording;
 import io.ukehi.internal.archive.Timeline;
 import io.ukehi.internal.archive.Timelines;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -26,6 +28,10 @@ import org.agrona.concurrent.UnsafeBuffer;
  * method returns near the archive's end, which it follows while members add to it. It passes on what the listener
  * throws, and throws as {@link Replay#run} does, also if the archive lacks the position or has a gap after it. It
  * throws an {@link OtherHistoryException} if the archive has no history of the position's cluster.
+ * <p>
+ * After a restore the reader follows the line to the restored cluster, and its positions name that cluster. It delivers
+ * nothing that the restore has undone. If the read model may have got such an item before, the reader delivers nothing
+ * at all, and throws an {@link OtherHistoryException}.
  */
 public final class ArchiveReader
 {
@@ -44,12 +50,16 @@ public final class ArchiveReader
     private final Path archive;
     private final Position from;
     private long history;
+    /** The last entry that the position's cluster has in common with the line; {@link Long#MAX_VALUE} for all. */
+    private long sharedIndex;
     /** The number of the topic's next message; 0 while it is not known. */
     private long number;
+    private final long topic;
 
-    private ArchiveReader(final Path archive, final Position from)
+    private ArchiveReader(final Path archive, final long topic, final Position from)
     {
         this.archive = archive;
+        this.topic = topic;
         this.from = from;
         this.number = from.number();
     }
@@ -69,8 +79,7 @@ public final class ArchiveReader
             throw new IllegalArgumentException(from + " is the position of a topic, or of a read model that has " +
                 "loaded only a part of a snapshot: subscribe to the cluster with it");
         }
-        final ArchiveReader reader = new ArchiveReader(archive, from);
-
+        final ArchiveReader reader = new ArchiveReader(archive, 0, from);
         return reader.run(machine, step ->
         {
             if (step.command() instanceof final byte[] command && ReplayStep.Outcome.FAILED != step.outcome())
@@ -97,7 +106,7 @@ public final class ArchiveReader
         final Function<byte[], M> decoder,
         final MessageListener<? super M> listener)
     {
-        final ArchiveReader reader = new ArchiveReader(archive, from);
+        final ArchiveReader reader = new ArchiveReader(archive, topic, from);
 
         return reader.run(machine, step ->
         {
@@ -122,30 +131,43 @@ public final class ArchiveReader
     {
         final Timeline timeline = timeline();
         history = timeline.identity();
-        if (0 == from.index() && 0 == from.number() || from.index() > timeline.lastIndex())
+        final boolean hasBranched = Long.MAX_VALUE != sharedIndex;
+        if (0 == from.index() && 0 == from.number() || !hasBranched && from.index() > timeline.lastIndex())
         {
             return from;
         }
+        if (0 == from.number() && from.index() - 1 > sharedIndex)
+        {
+            throw new OtherHistoryException(from);
+        }
 
         // No reader can pass a gap. A topic's number is exact, so it shows whether the gap had any of its messages.
+        final long wantedIndex = Math.min(Math.min(from.index() - 1, sharedIndex) + 1, timeline.lastIndex());
         final long fromIndex = 0 == from.number() || timeline.recordings().isEmpty() ?
-            from.index() : Math.max(from.index(), timeline.recordings().getLast().firstIndex());
-        final Timeline.Range range = Timeline.find(List.of(timeline), Moment.of(fromIndex), Moment.LATEST);
+            wantedIndex : Math.max(wantedIndex, timeline.recordings().getLast().firstIndex());
+        final Range range = Range.find(List.of(timeline), Moment.of(fromIndex), Moment.LATEST);
         // A subscription may have passed an entry of which it had not all messages yet. The number is exact.
-        final long beforeIndex = range.fromIndex() - (0 == from.number() ? 1 : 2);
-        final Recording.Start start = range.recording().startFor(beforeIndex);
+        final long beforeIndex = 0 == from.number() ? from.index() - 1 : range.fromIndex() - 2;
+        final Recording.Start start = range.recording().intactStartFor(beforeIndex, damage -> {});
         if (0 == from.number() && start.index() >= from.index())
         {
             throw new IllegalArgumentException("index " + from.index() + " lies within a snapshot\n" + timeline);
         }
 
-        final ObservedMachine observed = new ObservedMachine(machine, false);
+        final ObservedMachine observed = new ObservedMachine(machine, timeline.times(), false);
         final CheckedSteps steps = new CheckedSteps(listener);
         try (Replayer replayer = observed.replayerFrom(start, steps))
         {
             steps.follow(replayer.checks());
             long toIndex = range.toIndex();
-            observed.replay(replayer, beforeIndex, toIndex);
+            observed.replay(replayer, beforeIndex, Math.min(toIndex, sharedIndex));
+            // A subscription's index passes entries without messages, so only its number shows what it has got.
+            if (hasBranched && from.number() > 1 && (from.index() > sharedIndex || 0 == from.index()) &&
+                (start.index() > sharedIndex || replayer.lastPublished(topic) < from.number() - 1))
+            {
+                throw new OtherHistoryException(from);
+            }
+            replayer.applyTo(toIndex);
             // The cluster has gone on meanwhile, perhaps further than its members keep their messages.
             for (long newest = replayer.extend(); newest > toIndex; newest = replayer.extend())
             {
@@ -157,19 +179,39 @@ public final class ArchiveReader
         }
     }
 
+    /** The line of the position's cluster; if a restore has given that up, the related one that goes on. */
     private Timeline timeline()
     {
-        try (Timelines found = new Timelines(archive, Timelines.ONLY_GROUP))
+        try (Timelines found = new Timelines(archive, Timelines.ONLY_GROUP, List.of()))
         {
             final List<Timeline> all = found.open();
-            if (all.stream().anyMatch(timeline -> 0 == timeline.identity()) || 0 == from.history() && all.size() > 1)
+            if (all.stream().anyMatch(line -> 0 == line.identity()) || 0 == from.history() && all.size() > 1 &&
+                !Position.FIRST.equals(from))
             {
                 throw new IllegalArgumentException(
                     archive + " does not say which cluster is meant: name the directory that has its identity");
             }
-
-            return all.stream().filter(timeline -> 0 == from.history() || from.history() == timeline.identity())
-                .findFirst().orElseThrow(() -> new OtherHistoryException(from));
+            final Timeline own =
+                all.stream().filter(line -> from.history() == line.identity()).findFirst().orElse(null);
+            final List<Timeline> meant = null != own && !own.isGivenUp() ? List.of(own) : all.stream()
+                .filter(line -> !line.isGivenUp() && (0 == from.history() || sharedIndex(own, line) >= 0)).toList();
+            if (meant.isEmpty())
+            {
+                throw new OtherHistoryException(from);
+            }
+            if (meant.size() > 1)
+            {
+                throw new IllegalArgumentException("several clusters could continue " + from + ": name the " +
+                    "directory of one" + meant.stream().map(line -> "\n" + line).collect(Collectors.joining()));
+            }
+            sharedIndex = 0 == from.history() ? Long.MAX_VALUE : sharedIndex(own, meant.getFirst());
+            return meant.getFirst();
         }
+    }
+
+    /** @param own the line of the position's cluster; null if the archive has none of its files. */
+    private long sharedIndex(final Timeline own, final Timeline line)
+    {
+        return null == own ? line.sharedIndex(from.history()) : line.sharedIndex(own);
     }
 }

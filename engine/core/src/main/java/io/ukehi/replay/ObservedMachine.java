@@ -1,12 +1,14 @@
 package io.ukehi.replay;
 
 import io.ukehi.internal.archive.Recording;
+import io.ukehi.internal.archive.TimesOfDay;
 import io.ukehi.internal.observe.StateObserver;
 import io.ukehi.internal.observe.StateView;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.replica.Replayer;
 import io.ukehi.internal.statemachine.CommandLayout;
 import io.ukehi.internal.statemachine.EntryHeader;
+import io.ukehi.internal.statemachine.ForwardingServices;
 import io.ukehi.internal.statemachine.SenderState;
 import io.ukehi.replay.ReplayStep.Outcome;
 import io.ukehi.statemachine.Callback;
@@ -17,13 +19,10 @@ import io.ukehi.statemachine.Services;
 import io.ukehi.statemachine.SessionEnd;
 import io.ukehi.statemachine.StateMachine;
 import io.ukehi.statemachine.StateMachineException;
-import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
@@ -36,6 +35,7 @@ final class ObservedMachine extends ForwardingStateMachine
         CommandHeader header,
         long index,
         Instant time,
+        Instant timeOfDay,
         Callback callback,
         long id,
         String sender,
@@ -53,16 +53,13 @@ final class ObservedMachine extends ForwardingStateMachine
     {
     }
 
-    private record Key(int table, ByteBuffer bytes)
-    {
-    }
-
     StateView view = StateView.NONE;
 
     private final boolean isDecoding;
     private final ArrayDeque<Step> steps = new ArrayDeque<>();
     private final List<ReplayStep.Message> messages = new ArrayList<>();
-    private final Map<Key, byte[]> rows = new LinkedHashMap<>();
+    private final StepRows rows = new StepRows(this::rowOf);
+    private final TimesOfDay times;
     private Supplier<EntryCursor> entry;
     private Runnable delivery;
     /** Why the present callback was undone; null if it was not. */
@@ -71,9 +68,10 @@ final class ObservedMachine extends ForwardingStateMachine
     private boolean isWatching;
 
     /** @param isDecoding false if the steps need no rows, and keep their bytes. */
-    ObservedMachine(final StateMachine machine, final boolean isDecoding)
+    ObservedMachine(final StateMachine machine, final TimesOfDay times, final boolean isDecoding)
     {
         super(machine);
+        this.times = times;
         this.isDecoding = isDecoding;
     }
 
@@ -82,6 +80,7 @@ final class ObservedMachine extends ForwardingStateMachine
     {
         delivery = () ->
         {
+            rows.check();
             while (!steps.isEmpty())
             {
                 listener.accept(steps.remove());
@@ -217,14 +216,13 @@ final class ObservedMachine extends ForwardingStateMachine
             final EntryCursor at = entry.get();
             final Header copy = !isCommand ? null :
                 new Header(at.index(), at.term(), at.token(), at.clusterTimeNs(), id, header.correlationId());
-            steps.add(new Step(copy, at.index(), Instant.EPOCH.plusNanos(at.clusterTimeNs()), callback, id,
+            steps.add(new Step(copy, at.index(), Instant.EPOCH.plusNanos(at.clusterTimeNs()),
+                times.at(at.index(), at.clusterTimeNs()), callback, id,
                 isCommand ? senderOf((EntryHeader)header) : null,
                 isCommand ? view.command(CommandLayout.commandOf(at)) : null, outcome, result, List.copyOf(messages),
-                rows.entrySet().stream()
-                    .map(row -> rowOf(row.getKey().table, row.getKey().bytes.array(), row.getValue())).toList()));
+                rows.take()));
         }
         messages.clear();
-        rows.clear();
     }
 
     ReplayStep.Row rowOf(final int table, final byte[] key, final byte[] value)
@@ -247,13 +245,11 @@ final class ObservedMachine extends ForwardingStateMachine
         return bytes;
     }
 
-    private final class ObservedServices implements Services, StateObserver
+    private final class ObservedServices extends ForwardingServices implements StateObserver
     {
-        private final Services engine;
-
         ObservedServices(final Services engine)
         {
-            this.engine = engine;
+            super(engine);
         }
 
         @Override
@@ -271,7 +267,7 @@ final class ObservedMachine extends ForwardingStateMachine
         @Override
         public void onRow(final int table, final byte[] key, final byte[] value)
         {
-            rows.put(new Key(table, ByteBuffer.wrap(key)), value);
+            rows.put(table, key, value);
         }
 
         @Override
@@ -283,13 +279,13 @@ final class ObservedMachine extends ForwardingStateMachine
         @Override
         public long push(final long sessionId, final DirectBuffer buffer, final int offset, final int length)
         {
-            return onMessage(false, sessionId, engine.push(sessionId, buffer, offset, length), buffer, offset, length);
+            return onMessage(false, sessionId, super.push(sessionId, buffer, offset, length), buffer, offset, length);
         }
 
         @Override
         public long publish(final long topic, final DirectBuffer buffer, final int offset, final int length)
         {
-            return onMessage(true, topic, engine.publish(topic, buffer, offset, length), buffer, offset, length);
+            return onMessage(true, topic, super.publish(topic, buffer, offset, length), buffer, offset, length);
         }
 
         private long onMessage(
@@ -307,42 +303,6 @@ final class ObservedMachine extends ForwardingStateMachine
             }
 
             return number;
-        }
-
-        @Override
-        public long lastPublished(final long topic)
-        {
-            return engine.lastPublished(topic);
-        }
-
-        @Override
-        public boolean schedule(final long timerId, final long deadlineNs)
-        {
-            return engine.schedule(timerId, deadlineNs);
-        }
-
-        @Override
-        public int timerLimit()
-        {
-            return engine.timerLimit();
-        }
-
-        @Override
-        public boolean cancel(final long timerId)
-        {
-            return engine.cancel(timerId);
-        }
-
-        @Override
-        public boolean close(final long sessionId)
-        {
-            return engine.close(sessionId);
-        }
-
-        @Override
-        public void report(final Throwable problem)
-        {
-            engine.report(problem);
         }
     }
 }

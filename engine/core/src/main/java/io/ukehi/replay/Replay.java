@@ -1,16 +1,20 @@
 package io.ukehi.replay;
 
 import io.ukehi.internal.archive.Moment;
-import io.ukehi.internal.archive.Timeline;
+import io.ukehi.internal.archive.Range;
 import io.ukehi.internal.archive.Timelines;
+import io.ukehi.internal.archive.TimesOfDay;
 import io.ukehi.internal.replica.Replayer;
 import io.ukehi.log.StorageException;
 import io.ukehi.statemachine.StateMachine;
 import io.ukehi.statemachine.StateMachineException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.agrona.CloseHelper;
 
 /**
@@ -22,16 +26,21 @@ import org.agrona.CloseHelper;
  *     replay.run(new Wallet(), step -> System.out.println(step.command() + " " + step.rows()));
  * }
  * }</pre>
- * A moment is an index, a time such as {@code 2030-01-08T14:01:30Z}, or {@code latest}. A time without a zone is in
- * that of the JVM. One thread uses a replay, and the state machine runs on that thread.
+ * A moment is an index, a time such as {@code 2030-01-08T14:01:30Z}, or {@code latest}. A time is one of the members'
+ * clocks, by default in the zone of the JVM. A day alone includes the whole day. In an archive, a replay follows one
+ * line from history to history, and leaves out what a restore has undone.
+ * One thread uses a replay, and the state machine runs on that thread.
  */
 public final class Replay implements AutoCloseable
 {
     private final Path path;
     private int groupId = Timelines.ONLY_GROUP;
+    private List<String> identities = List.of();
     private Moment from;
     private Moment to = Moment.LATEST;
+    private final List<String> damage = new ArrayList<>();
     private Timelines timelines;
+    private Range range;
     private ObservedMachine machine;
     private Replayer replayer;
 
@@ -40,7 +49,7 @@ public final class Replay implements AutoCloseable
         this.path = Objects.requireNonNull(path, "path");
     }
 
-    /** Prepares a replay. If an archive has the histories of several clusters, you can name the directory of one. */
+    /** Prepares a replay. */
     public static Replay of(final Path path)
     {
         return new Replay(path);
@@ -59,6 +68,17 @@ public final class Replay implements AutoCloseable
     }
 
     /**
+     * Chooses the line that ends with a cluster, where several lines of an archive could be meant.
+     *
+     * @param identity as {@code ukehi archive} and {@code ukehi status} print it.
+     */
+    public Replay cluster(final String identity)
+    {
+        identities = List.of(identity);
+        return this;
+    }
+
+    /**
      * Sets the first entry that the listener gets. The replay begins at the nearest snapshot before it. By default it
      * begins as early as it can. The entry of the oldest snapshot cannot be replayed, and is left out.
      *
@@ -66,7 +86,7 @@ public final class Replay implements AutoCloseable
      */
     public Replay from(final String moment)
     {
-        from = Moment.parse(moment, Clock.systemDefaultZone());
+        from = Moment.parseFirst(moment, Clock.systemDefaultZone());
 
         return this;
     }
@@ -78,7 +98,7 @@ public final class Replay implements AutoCloseable
      */
     public Replay to(final String moment)
     {
-        to = Moment.parse(moment, Clock.systemDefaultZone());
+        to = Moment.parseLast(moment, Clock.systemDefaultZone());
 
         return this;
     }
@@ -114,12 +134,12 @@ public final class Replay implements AutoCloseable
         {
             throw new IllegalStateException("this replay has run: create another one");
         }
-        timelines = new Timelines(path, groupId);
-        final Timeline.Range range = Timeline.find(timelines.open(), begin, to);
+        timelines = new Timelines(path, groupId, identities);
+        range = Range.find(timelines.open(), begin, to);
         final long beforeIndex = null == listener && begin == to ? range.toIndex() : range.fromIndex() - 1;
 
-        machine = new ObservedMachine(stateMachine, true);
-        replayer = machine.replayerFrom(range.recording().startFor(beforeIndex), listener);
+        machine = new ObservedMachine(stateMachine, range.timeline().times(), true);
+        replayer = machine.replayerFrom(range.recording().intactStartFor(beforeIndex, damage::add), listener);
         machine.replay(replayer, beforeIndex, range.toIndex());
 
         return range.toIndex();
@@ -158,6 +178,25 @@ public final class Replay implements AutoCloseable
     public long otherRepliesIndex()
     {
         return replayer().checks().otherRepliesIndex();
+    }
+
+    /**
+     * Says for a person when the last entry was, and which line the replay has followed. It also names damaged
+     * snapshots that the replay has done without, and a later step of the clocks that makes the times doubtful.
+     */
+    public String source()
+    {
+        final long timeNs = replayer().timeNs();
+        final TimesOfDay times = range.timeline().times();
+        final long doubtNs = times.doubtNs(Math.min(range.fromIndex(), range.toIndex()), range.toIndex());
+        final Moment asked = to.isTime() || null == from ? to : from;
+        return "Entry " + range.toIndex() + " is of " + asked.inOwnZone(times.at(range.toIndex(), timeNs)) +
+            ", in " + range.timeline().describeLine() +
+            (null != from || range.recording() == range.timeline().recordings().getFirst() ? "" :
+            ". The line is whole only from entry " + range.recording().firstIndex() + " on") +
+            (0 == doubtNs ? "" : ". The members' clocks were set later, so a time of day may be off by " +
+            Math.round(doubtNs / 1e9) + " s") +
+            damage.stream().map(what -> ". The replay began earlier, since it " + what).collect(Collectors.joining());
     }
 
     private Replayer replayer()

@@ -52,6 +52,12 @@ public interface ReplayStep
     /** The cluster time of the entry. */
     Instant time();
 
+    /** The time of day that the members' clocks showed at the entry. Moments mean this time. */
+    default Instant timeOfDay()
+    {
+        return time();
+    }
+
     /** Which method of the state machine was called. */
     Callback callback();
 
@@ -73,6 +79,9 @@ public interface ReplayStep
     /** The messages that the call has sent. */
     List<Message> messages();
 
-    /** The rows that the call has written or removed, each with its last value. */
+    /**
+     * The rows that the call has written or removed, each with its last value. Those of a bulk command lie in a
+     * temporary file, so go through the list instead of copying it, on the replay's thread.
+     */
     List<Row> rows();
 }

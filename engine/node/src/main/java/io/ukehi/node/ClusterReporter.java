@@ -1,5 +1,6 @@
 package io.ukehi.node;
 
+import io.ukehi.internal.http.ClusterTimeText;
 import io.ukehi.internal.raft.ClusterListener;
 import io.ukehi.internal.raft.ClusterMemory;
 import io.ukehi.internal.raft.Configuration;
@@ -141,6 +142,12 @@ final class ClusterReporter implements ClusterListener
             "the clock of member %d is %.1f s %s that of member %d. Elections, sessions and " +
             "locks do not depend on it, but correct it", otherId, seconds,
             differenceNs > 0 ? "ahead of" : "behind", memberId));
+    }
+
+    @Override
+    public void onClusterTimeOffset(final long offsetNs)
+    {
+        report.accept(ClusterTimeText.describe(offsetNs / (double)TimeUnit.SECONDS.toNanos(1)));
     }
 
     @Override

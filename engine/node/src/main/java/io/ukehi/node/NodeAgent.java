@@ -81,6 +81,8 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
     private AeronPeers peers;
     private ClientFrontend frontend;
     private int maxCommandLength;
+    /** How far the members' clocks are ahead of cluster time. Written by the duty cycle. */
+    volatile long clockOffsetMs;
     private volatile Throwable failure;
     private boolean isInterrupted;
     private boolean isSleeping;
@@ -386,6 +388,11 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         counters.stage(NodeCounters.Kind.LEADER_COMMIT_INDEX, raft.leaderCommitIndex());
         counters.stage(NodeCounters.Kind.PENDING_COUNT, replica.pendingCount());
         counters.stage(NodeCounters.Kind.LATE_CYCLE_COUNT, times.lateCount());
+        final long offsetMs = TimeUnit.NANOSECONDS.toMillis(raft.clockOffsetNs());
+        if (offsetMs != clockOffsetMs)
+        {
+            clockOffsetMs = offsetMs;
+        }
         counters.stage(NodeCounters.Kind.STATE_SIZE, replica.stateSize());
         counters.stage(NodeCounters.Kind.STATE_LIMIT, replica.stateLimit());
         counters.stage(NodeCounters.Kind.LEARNER_DELAY_MS, admin.learnerDelayMs());

@@ -5,13 +5,15 @@ import io.ukehi.internal.archive.ArchiveLink;
 import io.ukehi.internal.archive.ArchivePolicy;
 import io.ukehi.internal.archive.Archiver;
 import io.ukehi.internal.archive.FileArchive;
+import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.http.Metrics;
+import io.ukehi.internal.replica.MemberStart;
+import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.report.ErrorLog;
 import io.ukehi.internal.storage.ReadOnlyStorage;
 import io.ukehi.internal.thread.NodeThread;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -19,6 +21,8 @@ import java.util.concurrent.locks.LockSupport;
 final class NodeArchive implements AutoCloseable
 {
     private static final long IDLE_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** A member with a nearly full disk waits for the archiver before it purges its log. */
+    private static final long TIGHT_IDLE_NS = TimeUnit.MILLISECONDS.toNanos(5);
     /** An archive that hangs must not keep a member from stopping. */
     private static final long END_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
     private static final double NS_PER_SECOND = 1e9;
@@ -26,6 +30,7 @@ final class NodeArchive implements AutoCloseable
     final ArchiveLink link = new ArchiveLink();
 
     private final NodeContext context;
+    private Archiver.Member member;
     private NodeThread thread;
     private ErrorLog errors;
     private volatile boolean isEnding;
@@ -36,14 +41,19 @@ final class NodeArchive implements AutoCloseable
         this.context = context;
     }
 
+    /** Connects the archive to a replica that has not started yet. */
+    void feedFrom(final Replica replica, final MemberStart start, final RaftConfig config)
+    {
+        member = start.forArchive(config, context.groups(), new ReadOnlyStorage(Path.of(context.dataDirectoryName())),
+            NodeBackup.snapshotFiles(context));
+        replica.archive(link, context.archiveBacklog());
+    }
+
     void start(final String threadName, final ErrorLog errorLog)
     {
         errors = errorLog;
         final Archiver archiver = new Archiver(
-            new Archiver.Member(
-                context.clusterId(), context.groupId(), context.groups(), context.memberId(),
-                ThreadLocalRandom.current().nextLong(), new ReadOnlyStorage(Path.of(context.dataDirectoryName())),
-                NodeBackup.snapshotFiles(context)),
+            member,
             new FileArchive(Path.of(context.archiveDirectoryName()).toAbsolutePath()),
             new ArchivePolicy(context.archiveRetentionNs(), context.archiveLength(), context.archiveBacklog(),
                 ArchivePolicy.FILE_LENGTH_DEFAULT),
@@ -66,7 +76,7 @@ final class NodeArchive implements AutoCloseable
             {
                 if (0 == archiver.doWork(System.nanoTime()))
                 {
-                    LockSupport.parkNanos(IDLE_NS);
+                    LockSupport.parkNanos(link.isTight ? TIGHT_IDLE_NS : IDLE_NS);
                 }
             }
             archiver.end();

@@ -628,7 +628,8 @@ public final class NodeContext
     }
 
     public static final String KEYS_RETENTION_PROP_NAME = "ukehi.keys.retention";
-    static final Setting<Long> KEYS_RETENTION = ALL.time(KEYS_RETENTION_PROP_NAME, HOUR, SECOND, 366 * 24 * HOUR);
+    static final Setting<Long> KEYS_RETENTION =
+        ALL.retention(KEYS_RETENTION_PROP_NAME, HOUR, SECOND, 366 * 24 * HOUR, true);
 
     /**
      * How long the cluster keeps a request key, in cluster time. The members agree on it as on their
@@ -880,7 +881,7 @@ public final class NodeContext
     }
 
     public static final String ARCHIVE_DIR_PROP_NAME = "ukehi.archive.dir";
-    static final Setting<String> ARCHIVE_DIR = ALL.directory(ARCHIVE_DIR_PROP_NAME, null);
+    static final Setting<String> ARCHIVE_DIR = ALL.mountedDirectory(ARCHIVE_DIR_PROP_NAME);
 
     /**
      * The directory into which the member copies all committed entries, and some snapshots. Members and groups may
@@ -897,7 +898,8 @@ public final class NodeContext
     }
 
     public static final String ARCHIVE_RETENTION_PROP_NAME = "ukehi.archive.retention";
-    static final Setting<Long> ARCHIVE_RETENTION = ALL.time(ARCHIVE_RETENTION_PROP_NAME, 0, 0);
+    static final Setting<Long> ARCHIVE_RETENTION =
+        ALL.retention(ARCHIVE_RETENTION_PROP_NAME, 0, 0, Long.MAX_VALUE, false);
 
     /** The archive keeps each state of this last period within reach, and removes older files. 0 sets no period. */
     public NodeContext archiveRetentionNs(final long value)
@@ -911,7 +913,7 @@ public final class NodeContext
     }
 
     public static final String ARCHIVE_LENGTH_PROP_NAME = "ukehi.archive.length";
-    static final Setting<Long> ARCHIVE_LENGTH = ALL.size(ARCHIVE_LENGTH_PROP_NAME, 0, 0, Long.MAX_VALUE);
+    static final Setting<Long> ARCHIVE_LENGTH = ALL.keptSize(ARCHIVE_LENGTH_PROP_NAME, 0);
 
     /**
      * The archive removes a group's old files only beyond this many bytes, and never those that
@@ -928,8 +930,8 @@ public final class NodeContext
     }
 
     public static final String ARCHIVE_BACKLOG_PROP_NAME = "ukehi.archive.backlog";
-    static final Setting<Long> ARCHIVE_BACKLOG = ALL.size(
-        ARCHIVE_BACKLOG_PROP_NAME, ArchivePolicy.BACKLOG_LENGTH_DEFAULT, 0, Long.MAX_VALUE);
+    static final Setting<Long> ARCHIVE_BACKLOG = ALL.keptSize(
+        ARCHIVE_BACKLOG_PROP_NAME, ArchivePolicy.BACKLOG_LENGTH_DEFAULT);
 
     /** The most bytes of log that the member keeps because its archive lacks them, if its disk has room. */
     public NodeContext archiveBacklog(final long value)

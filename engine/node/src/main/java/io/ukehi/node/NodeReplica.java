@@ -2,6 +2,7 @@ package io.ukehi.node;
 
 import io.aeron.logbuffer.Header;
 import io.ukehi.internal.consensus.Raft;
+import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.os.MachineLimits;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.replica.MemberDirectory;
@@ -39,15 +40,16 @@ final class NodeReplica
         storage.log.warnBeyond(MachineLimits.descriptors() / 4 / context.groups());
         events = new ReplicaEvents(parts, memberId, this);
         final MemberDirectory directory = storage.start.directory();
+        final RaftConfig config = storage.raftConfig();
         replica = new Replica(
-            storage.raftConfig(), storage.log, directory.hardState(), directory.doubt(),
+            config, storage.log, directory.hardState(), directory.doubt(),
             storage.start.snapshots(), context.parts.snapshotPolicy(),
             new PeerPublisher(storage.peerClusterId(), context.groupId(), memberId, aeron),
             context.stateMachine(), context.parts.replicaLimits().with(context.parts.checkPolicy(parts.clock)), events)
             .forDecider(context.dataDirectoryName(), !context.settings.isSet(NodeContext.SNAPSHOT_ENTRIES));
         if (null != parts.archive)
         {
-            replica.archive(parts.archive.link, context.archiveBacklog());
+            parts.archive.feedFrom(replica, storage.start, config);
         }
         final Raft raft = replica.raft();
         final ClusterReporter reporter = new ClusterReporter(

@@ -319,7 +319,8 @@ final class ServedNode implements ServedMember
             status.put("plainSender", security.plainSender());
             status.put("plainSilenceSeconds", security.plainSilenceSeconds());
         }
-        if (null != parts.archive)
+        status.put("clockOffsetSeconds", clockOffsetSeconds());
+        if (hasArchive())
         {
             parts.archive.describe(status);
         }
@@ -327,6 +328,17 @@ final class ServedNode implements ServedMember
         status.put("commitTimes", valuesOf(parts.agent.commitTimes()));
         status.put("forceTimes", valuesOf(parts.storage.log.fsyncTimes()));
         return status;
+    }
+
+    private boolean hasArchive()
+    {
+        return null != parts.archive && !parts.archive.link.isRehearsal;
+    }
+
+    private double clockOffsetSeconds()
+    {
+        final NodeAgent agent = parts.agent;
+        return null == agent ? 0 : agent.clockOffsetMs / 1e3;
     }
 
     /** The buckets of a histogram: their upper bounds and their counts. The last bucket has no bound. */
@@ -432,10 +444,12 @@ final class ServedNode implements ServedMember
             "group", Integer.toString(context.groupId())));
         counters.measure(metrics);
         parts.aeron.memory.measure(metrics);
-        if (null != parts.archive)
+        if (hasArchive())
         {
             parts.archive.measure(metrics);
         }
+        metrics.gauge("ukehi_clock_offset_seconds",
+            "How far the members' clocks are ahead of cluster time", clockOffsetSeconds());
         metrics.counters("ukehi_errors", "Errors reported, by kind", "kind", parts.errorCounts());
         metrics.counters(
             "ukehi_messages_dropped", "Invalid messages dropped, by reason", "reason", parts.dropCounts());

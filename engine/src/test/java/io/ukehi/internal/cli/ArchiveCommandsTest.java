@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -214,8 +215,143 @@ class ArchiveCommandsTest
         assertEquals(List.of(), errors);
         assertEquals(0, run("archive", archive()), () -> printed);
         assertTrue(files(".seg").containsAll(files));
-        assertEquals(1, restore("third", "--to", time));
+        assertEquals(0, restore("third", "--to", time, "--dry-run"), () -> printed);
+    }
+
+    private List<String> valuesOfReplay(final String... more)
+    {
+        assertEquals(0, run(Stream.concat(Stream.of("replay", archive(), "--key", "a"), Stream.of(more))
+            .toArray(String[]::new)), () -> printed);
+        return printed.lines().filter(line -> line.startsWith("{"))
+            .map(line -> (String)new JSONObject(line).query("/rows/0/value")).toList();
+    }
+
+    private List<JSONObject> histories()
+    {
+        assertEquals(0, run("archive", archive(), "--output", "json"), () -> printed);
+        return printed.lines().map(JSONObject::new).toList();
+    }
+
+    private static String identityOf(final JSONObject history)
+    {
+        return Path.of(history.getString("history")).getFileName().toString();
+    }
+
+    @Tag("long")
+    @Test
+    void shouldFollowOneLineThroughTwoRestores() throws Exception
+    {
+        launch("data", 1, context -> context);
+        final long index = put(0, "a", "good");
+        put(0, "a", "bad");
+        final String undone = pause();
+        put(0, "a", "worse");
+        close();
+        assertEquals(0, restore("second", "--to", "" + index), () -> printed);
+        assertTrue(printed.matches("(?s).*last command is entry .*agood.*first command left out is .*abad.*"), printed);
+        launch("second", 1, context -> context);
+        final long secondIndex = put(0, "a", "second");
+        put(0, "a", "bad again");
+        close();
+
+        assertEquals(1, restore("third", "--to", undone));
         assertTrue(printed.contains("histories of several clusters"), printed);
+        assertEquals(0, restore("third", "--to", "" + secondIndex, "--cluster", identityOf(histories().getLast())));
+        launch("third", 1, context -> context);
+        put(0, "a", "third");
+        close();
+
+        final List<JSONObject> tree = histories();
+        assertEquals(List.of(true, true, false), tree.stream().map(one -> one.getBoolean("isGivenUp")).toList());
+        assertEquals(identityOf(tree.get(0)), tree.get(1).getString("parent"));
+        assertEquals(identityOf(tree.get(1)), tree.get(2).getString("parent"));
+        assertEquals(secondIndex, tree.get(2).getLong("parentIndex"));
+        assertEquals(List.of("good", "second", "third"), valuesOfReplay());
+        assertTrue(printed.contains("continues " + identityOf(tree.get(0)) + " after entry " + index), printed);
+        assertEquals(List.of("good", "bad", "worse"), valuesOfReplay("--cluster", identityOf(tree.get(0))));
+        assertEquals(List.of(), errors);
+    }
+
+    @Tag("long")
+    @Test
+    void shouldRestoreAMemberAfterTheOthersHaveStarted()
+    {
+        launch("data", 1, context -> context);
+        put(0, "a", "good");
+        close();
+        assertEquals(0, restore("early", "--to", "latest", "--output", "json"), () -> printed);
+        final JSONObject first = new JSONObject(printed.lines().toList().getLast());
+        launch("early", 1, context -> context);
+        put(0, "a", "new");
+        final long term = groups.group(0).term();
+        close();
+
+        assertEquals(0, restore("late", "--to", "" + first.getLong("index"),
+            "--identity", first.getString("clusterIdentity")), () -> printed);
+        launch("late", 1, context -> context.archiveDirectoryName(null));
+        assertEquals("good", get(0, "a"));
+        assertEquals(term, groups.group(0).term());
+    }
+
+    @Tag("long")
+    @Test
+    void shouldLeaveTheArchiveAloneInARehearsal() throws IOException
+    {
+        launch("data", 1, context -> context);
+        put(0, "a", "real");
+        close();
+        final List<Path> files = files("");
+
+        assertEquals(0, restore("test", "--to", "latest", "--rehearsal"), () -> printed);
+        launch("test", 1, context -> context);
+        assertEquals("real", get(0, "a"));
+        put(0, "a", "test");
+        assertEquals(0, run("status", "-e", "1=localhost:" + ports[1]));
+        assertTrue(printed.contains("a rehearsal"), printed);
+        close();
+        assertEquals(0, run("recover-quorum", "--alone", "--yes", root.resolve("test").toString()), () -> printed);
+        launch("test", 1, context -> context);
+        put(0, "a", "recovered");
+        close();
+        assertEquals(files, files(""));
+        assertEquals(List.of(), errors);
+    }
+
+    @Tag("long")
+    @Test
+    void shouldContinueTheLineAfterARecoveryOfTheQuorum()
+    {
+        launch("data", 1, context -> context);
+        put(0, "a", "before");
+        close();
+        assertEquals(0, run("recover-quorum", "--alone", "--yes", root.resolve("data").toString()), () -> printed);
+        assertEquals(0, run("wal", "verify", root.resolve("data").toString()), () -> printed);
+        launch("data", 1, context -> context);
+        put(0, "a", "after");
+        close();
+
+        assertEquals(identityOf(histories().getFirst()), histories().getLast().getString("parent"));
+        assertEquals(List.of("before", "after"), valuesOfReplay());
+        assertEquals(List.of(), errors);
+    }
+
+    @Tag("long")
+    @Test
+    void shouldRestoreFromAnOlderStateWhenTheNearestSnapshotIsDamaged() throws IOException
+    {
+        launch("data", 1, context -> context);
+        put(0, "a", "first");
+        assertEquals(0, run("snapshot", "1", "-e", "1=localhost:" + ports[1]), () -> printed);
+        Await.await(() -> 0 == run("archive", archive(), "--quick") && printed.contains(" 1 snapshots"));
+        put(0, "b", "second");
+        close();
+        final Path snapshot = files(".backup").getFirst();
+        Files.write(snapshot, Arrays.copyOf(Files.readAllBytes(snapshot), 100));
+
+        assertEquals(0, restore("new", "--to", "latest"), () -> printed);
+        assertTrue(printed.contains("begins at an older state") && printed.contains(snapshot.toString()), printed);
+        launch("new", 1, context -> context);
+        assertEquals(List.of("first", "second"), List.of(get(0, "a"), get(0, "b")));
     }
 
     @Tag("long")
@@ -311,6 +447,8 @@ class ArchiveCommandsTest
         assertTrue(printed.contains("the replay begins there") && printed.contains("the replay ends there"), printed);
         assertEquals(List.of("order/4711", "4711"), printed.lines().filter(line -> line.startsWith("{"))
             .map(line -> new JSONObject(line).query("/rows/0/key")).toList());
+        assertEquals(0, run("replay", archive(), "--table", "1", "--to", "2100-01-01"), () -> printed);
+        assertTrue(printed.contains("x4711") && printed.matches("(?s).*Entry \\d+ is of \\d{4}-.*"), printed);
         assertEquals(1, run("replay", archive(), "--to", "1", "--quiet"));
         assertTrue(printed.contains("No check was compared"), printed);
     }
@@ -332,6 +470,7 @@ class ArchiveCommandsTest
         Files.delete(files.get(1));
         assertEquals(1, restore("new", "--to", "latest"));
         assertTrue(printed.contains("are missing, between " + files.get(0) + " and " + files.get(2)), printed);
+        assertFalse(printed.contains("write latest"), printed);
         assertEquals(1, restore("new"));
         assertTrue(printed.contains("add --to"), printed);
         assertFalse(Files.exists(root.resolve("new")));

@@ -347,6 +347,8 @@ class StoreCommandsTest
             assertEquals(2, run("put", "ttl-long", "1", "--ttl", time), time);
             assertTrue(complaint().contains("'" + time + "' is no time from 1ms to 3650d"), complaint());
         }
+        assertEquals(2, run("put", "ttl-long", "1", "--ttl", "1M"));
+        assertTrue(complaint().contains("months"), complaint());
         assertEquals(0, run("put", "ttl-long", "1", "--ttl", "1 H"));
         assertEquals(0, run("get", "ttl-long", "--ttl"));
         final int seconds = Integer.parseInt(printed().replace("s\n", ""));

@@ -1,6 +1,11 @@
 package io.ukehi.internal.replica;
 
 import io.ukehi.Await;
+import io.ukehi.internal.cli.offline.ArchiveCommand;
+import io.ukehi.internal.cli.offline.RestoreCommand;
+import io.ukehi.internal.os.FreePorts;
+import io.ukehi.internal.statemachine.ForwardingServices;
+import io.ukehi.node.NodeContext;
 import io.ukehi.node.NodeCounters;
 import io.ukehi.node.UkehiNode;
 import io.ukehi.once.RequestKey;
@@ -10,6 +15,9 @@ import io.ukehi.records.Tag;
 import io.ukehi.replay.ArchiveReader;
 import io.ukehi.replay.Replay;
 import io.ukehi.replay.ReplayStep;
+import io.ukehi.statemachine.ForwardingStateMachine;
+import io.ukehi.statemachine.Services;
+import io.ukehi.statemachine.StateMachine;
 import io.ukehi.typed.Context;
 import io.ukehi.typed.Fill;
 import io.ukehi.typed.MessageType;
@@ -19,6 +27,7 @@ import io.ukehi.typed.TypedMachine;
 import io.ukehi.typed.TypedReply;
 import io.ukehi.typed.TypedTester;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -26,6 +35,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import picocli.CommandLine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -92,6 +102,46 @@ class ReleasedHistoryTest extends ReleasedData
         assertEquals(new Sale("c1", 1), Codec.of(Sale.class).decode(messages.getFirst()));
     }
 
+    /** The second restore returns to the same entry, and must also pass the id that the first has given out. */
+    @Test
+    @org.junit.jupiter.api.Tag("long")
+    void shouldRestoreTheArchiveAndGiveOutNoIdAgain()
+    {
+        final String archive = directory.resolve("archive").toString();
+        assertEquals(0, new CommandLine(new ArchiveCommand()).execute(archive));
+        long lastId = IDS + ORDERS;
+        for (final String name : List.of("first", "second"))
+        {
+            final int[] ports = FreePorts.pick(2);
+            final String members = "1=localhost:" + ports[0] + ":" + ports[1];
+            final String data = directory.resolve(name).toString();
+            assertEquals(0, new CommandLine(new RestoreCommand())
+                .execute(archive, "--to", "50", "--cluster", "4761193042549c64", "--members", members, "--member", "1",
+                "--directory", data));
+            try (UkehiNode node = UkehiNode.launch(new NodeContext().memberId(1).members(members)
+                .dataDirectoryName(data).archiveDirectoryName(archive).stateMachine(withOwnServices(new Shop()))))
+            {
+                final TypedClient<Command, String, Long> shop = new TypedClient<>(node.client(), new Shop().codecs());
+                assertTrue(shop.query("").join().value() < ORDERS);
+                final long id = shop.submit(order(1)).join().value();
+                assertTrue(id > lastId + 100_000_000_000L && id < 1L << 53, id + " after " + lastId);
+                lastId = shop.submit(order(2)).join().value();
+                assertEquals(id + 1, lastId);
+                // The first cluster may end before it has archived an entry.
+                final long index = "first".equals(name) ? 0 : node.counter(NodeCounters.Kind.APPLIED_INDEX);
+                Await.await(() -> node.metrics().stream()
+                    .anyMatch(metric -> "ukehi_archive_index".equals(metric.name()) && metric.value() >= index));
+            }
+        }
+
+        final List<Object> results = new ArrayList<>();
+        try (Replay replay = Replay.of(Path.of(archive)))
+        {
+            replay.run(new Shop(), step -> results.add(step.result()));
+        }
+        assertEquals(lastId, results.getLast());
+    }
+
     @Test
     void shouldRepeatTheHistoryOfTheTestKit()
     {
@@ -99,6 +149,19 @@ class ReleasedHistoryTest extends ReleasedData
         tester.replay(directory.resolve("shop.history"));
         assertEquals(20, tester.query(""));
         assertEquals(IDS + 21, tester.apply(order(21)));
+    }
+
+    /** Such a wrapper hides the engine's services from the tables. */
+    private static StateMachine withOwnServices(final StateMachine machine)
+    {
+        return new ForwardingStateMachine(machine)
+        {
+            @Override
+            public void onStart(final Services services)
+            {
+                super.onStart(new ForwardingServices(services));
+            }
+        };
     }
 
     private static Order order(final int i)

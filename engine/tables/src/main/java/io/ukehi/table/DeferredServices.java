@@ -1,5 +1,6 @@
 package io.ukehi.table;
 
+import io.ukehi.internal.observe.RestoreCount;
 import io.ukehi.internal.observe.StateObserver;
 import io.ukehi.internal.observe.StateView;
 import io.ukehi.statemachine.Services;
@@ -41,9 +42,15 @@ final class DeferredServices implements Services, StateView.Decorated
     private static final long ABSENT = -1;
     /** Above the indexes of a log, and below 2^53, from where JSON's readers round numbers. It must never change. */
     private static final long ID_BASE = 5_000_000_000_000_000L;
+    /**
+     * Ids jump by this much for each restore. The terms allow 4,096 restores, which take half of the room below 2^53.
+     * It must never change.
+     */
+    private static final long ID_JUMP = 500_000_000_000L;
     /** Keys in the table of ids. */
     private static final long LAST_UNIQUE_ID = 0;
     private static final long OWN_TIMER_ID = 1;
+    private static final long COUNTED_RESTORES = 2;
 
     private final Tables tables;
     private final Rows timers;
@@ -87,9 +94,21 @@ final class DeferredServices implements Services, StateView.Decorated
     long newUniqueId()
     {
         tables.access.checkWriter();
-        final long id = Math.max(ID_BASE, last(ids, LAST_UNIQUE_ID)) + 1;
+        final long id = Math.max(ID_BASE, last(ids, LAST_UNIQUE_ID)) + countNewRestores() * ID_JUMP + 1;
         putLast(ids, LAST_UNIQUE_ID, id);
         return id;
+    }
+
+    /** The restores since the last id. A cluster that was never restored has no row for their count. */
+    private long countNewRestores()
+    {
+        final long count = RestoreCount.get();
+        final long newCount = 0 == count ? 0 : count - Math.max(0, last(ids, COUNTED_RESTORES));
+        if (newCount > 0)
+        {
+            putLast(ids, COUNTED_RESTORES, count);
+        }
+        return newCount;
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.ukehi.table;
 
 import io.ukehi.internal.observe.StateObserver;
+import io.ukehi.internal.os.NativeBlocks;
 import io.ukehi.internal.table.Arena;
 import io.ukehi.internal.table.TreeRecord;
 import java.util.Arrays;
@@ -18,18 +19,20 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class UndoLog
 {
-    /** The bytes of heap that a change takes. */
+    /** The bytes that a change takes. */
     static final int CHANGE_LENGTH = 2 * Long.BYTES;
 
     private static final int INITIAL_LENGTH = 256;
-    /** A longer array is given up after its callback. Only the removal of very many rows needs one. */
-    private static final int MAX_KEPT_LENGTH = 1 << 19;
+    /** The further changes of a bulk command lie in native memory, and only until its callback ends. */
+    private static final int MAX_HEAP_LENGTH = 1 << 14;
     private static final int SAVED_WORDS = 512;
 
     private final Tables tables;
     private final long[] saved = new long[SAVED_WORDS];
     private int savedCount;
     private long[] records = new long[INITIAL_LENGTH];
+    private final NativeBlocks memory = new NativeBlocks();
+    private UnsafeBuffer further = new UnsafeBuffer(0, 0);
     private int length;
 
     UndoLog(final Tables tables)
@@ -39,12 +42,38 @@ final class UndoLog
 
     void add(final long old, final long current)
     {
+        if (length >= MAX_HEAP_LENGTH)
+        {
+            addFurther(old, current);
+            return;
+        }
         if (length == records.length)
         {
             records = Arrays.copyOf(records, 2 * length);
         }
         records[length++] = old;
         records[length++] = current;
+    }
+
+    private void addFurther(final long old, final long current)
+    {
+        final int offset = (length - MAX_HEAP_LENGTH) * Long.BYTES;
+        if (offset == further.capacity())
+        {
+            final UnsafeBuffer longer = new UnsafeBuffer(0, 0);
+            memory.allocate(longer, 2 * length * Long.BYTES);
+            longer.putBytes(0, further, 0, offset);
+            memory.free(further);
+            further = longer;
+        }
+        further.putLong(offset, old);
+        further.putLong(offset + Long.BYTES, current);
+        length += 2;
+    }
+
+    private long get(final int i)
+    {
+        return i < MAX_HEAP_LENGTH ? records[i] : further.getLong((i - MAX_HEAP_LENGTH) * Long.BYTES);
     }
 
     /** Adds the change of a record that is about to be overwritten. Returns false if there is no room for its words. */
@@ -80,8 +109,8 @@ final class UndoLog
     {
         for (int i = 0; i < length; i += 2)
         {
-            final boolean isRemoved = Arena.NULL == records[i + 1];
-            final long record = records[isRemoved ? i : i + 1];
+            final boolean isRemoved = Arena.NULL == get(i + 1);
+            final long record = get(isRemoved ? i : i + 1);
             final int table = Tables.numberOf(tables.arena, record);
             if (table > 0)
             {
@@ -97,7 +126,7 @@ final class UndoLog
     {
         for (int i = 0; i < length; i += 2)
         {
-            final long old = records[i];
+            final long old = get(i);
             if (old > Arena.NULL)
             {
                 tables.tableOf(old).walk.release(old);
@@ -111,8 +140,8 @@ final class UndoLog
     {
         for (int i = length - 2; i >= 0; i -= 2)
         {
-            final long old = records[i];
-            final long current = records[i + 1];
+            final long old = get(i);
+            final long current = get(i + 1);
             if (old < 0)
             {
                 restore((int)~old, current);
@@ -130,9 +159,9 @@ final class UndoLog
         final int changes = length / 2;
         length = 0;
         savedCount = 0;
-        if (records.length > MAX_KEPT_LENGTH)
+        if (further.capacity() > 0)
         {
-            records = new long[INITIAL_LENGTH];
+            memory.free(further);
         }
         return changes;
     }

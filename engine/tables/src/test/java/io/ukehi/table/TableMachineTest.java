@@ -223,6 +223,27 @@ class TableMachineTest
         machine.fill(0, 1, 10);
     }
 
+    /** More changes than the undo log keeps on the heap. */
+    @Test
+    void shouldUndoAndCommitABulkCommand()
+    {
+        final int count = 40_000;
+        machine.fill(0, count, 10);
+        final long digest = machine.stateDigest();
+        final Runnable change = () -> IntStream.range(0, count)
+            .forEach(i -> assertTrue(0 == i % 2 ? remove(table, key(i)) : put(table, key(count + i), key(i))));
+        assertEquals(Reason.BY_STATE_MACHINE, machine.command(() ->
+        {
+            change.run();
+            throw new RefusedException("no");
+        }));
+        assertEquals(digest, machine.stateDigest());
+
+        assertNull(machine.command(change));
+        assertEquals(count, table.size());
+        assertArrayEquals(key(count - 1), get(table, key(2 * count - 1)));
+    }
+
     @Test
     void shouldGiveTheHookTheOldStateAndAnEmptyReply()
     {

@@ -179,6 +179,14 @@ public final class SettingList implements Iterable<Setting<?>>
         return text(property, fallback, "a plain path, without variables or a comment", TypedText::directory);
     }
 
+    /** As {@link #directory}, for one that people expect on another machine. A program's value is checked too. */
+    public Setting<String> mountedDirectory(final String property)
+    {
+        return add(new Setting<>(property, null, "a plain path, without variables or a comment. Mount a store or a " +
+            "share, and name the mount, such as /mnt/archive", TypedText::directory,
+            text -> "'" + Objects.toString(text, "") + "'", text -> null == text || !TypedText.isAddress(text)));
+    }
+
     private Setting<String> text(
         final String property, final String fallback, final String values, final Function<String, String> reader)
     {
@@ -225,6 +233,30 @@ public final class SettingList implements Iterable<Setting<?>>
         return range(property, fallbackNs, leastNs, mostNs, "a time with its unit",
             text -> TimeText.parse(property, text),
             timeNs -> withUnit(timeNs, 1000, "ns", "us", "ms", "s"));
+    }
+
+    /** As {@link #time(String, long, long, long)}; see {@link TimeText#parseRetention}. */
+    public Setting<Long> retention(
+        final String property, final long fallbackNs, final long leastNs, final long mostNs,
+        final boolean isMinutePlausible)
+    {
+        return range(property, fallbackNs, leastNs, mostNs, "a time with its unit (s, min, h or d; a month is 30d)",
+            text -> TimeText.parseRetention(property, text, isMinutePlausible),
+            timeNs -> withUnit(timeNs, 1000, "ns", "us", "ms", "s"));
+    }
+
+    /** A number of bytes beyond which data is deleted. A small one needs its unit, because it is rarely meant. */
+    public Setting<Long> keptSize(final String property, final long fallback)
+    {
+        return range(property, fallback, 0, Long.MAX_VALUE, "a number of bytes (with k, m or g if below 10,000)",
+            text ->
+            {
+                if (text.strip().matches("0*[1-9]\\d{0,3}"))
+                {
+                    throw new IllegalArgumentException(text);
+                }
+                return parseNumber(text);
+            }, size -> withUnit(size, 1024, "", "k", "m", "g"));
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.ukehi.internal.settings;
 
 import io.ukehi.internal.os.TextFile;
+import java.io.File;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
@@ -169,5 +170,11 @@ public final class SettingsFile
     private static String withPlainBackslashes(final CharSequence line)
     {
         return BACKSLASH.matcher(line).replaceAll(backslash -> null == backslash.group(1) ? "$0$0" : "$0");
+    }
+
+    /** Whether a name begins at a root of this system, as the share of another machine does on Windows. */
+    static boolean isAbsolute(final String name)
+    {
+        return new File(name).isAbsolute();
     }
 }

@@ -23,14 +23,14 @@ public final class TimeText
      * Reads a time. Except for 0 it needs a unit, because a plain number could mean seconds or milliseconds.
      *
      * @param name of what is read, for the message if it is no time.
-     * @param text with the unit {@code ns}, {@code us}, {@code ms}, {@code s}, {@code m}, {@code h} or {@code d}; or
-     *             in the form of ISO 8601, such as {@code PT0.5S}.
+     * @param text with the unit {@code ns}, {@code us}, {@code ms}, {@code s}, {@code m} or {@code min},
+     *             {@code h} or {@code d}; or in the form of ISO 8601, such as {@code PT0.5S}.
      * @return nanoseconds.
      * @throws IllegalArgumentException if it is no time.
      */
     public static long parse(final String name, final String text)
     {
-        final String time = text.replaceAll("\\s+", "").toLowerCase(Locale.ROOT);
+        final String time = text.replaceAll("\\s+", "").toLowerCase(Locale.ROOT).replaceFirst("(?<=\\d)min$", "m");
         if ("0".equals(time))
         {
             return 0;
@@ -62,6 +62,28 @@ public final class TimeText
             throw new IllegalArgumentException(name + " " + text + " is no time, or is too long", ex);
         }
         return SystemUtil.parseDuration(name, time);
+    }
+
+    /**
+     * As {@link #parse}, for a time after which data is deleted. Other programs take {@code M} for months, and backup
+     * programs also {@code m}.
+     *
+     * @param isMinutePlausible whether {@code m} may mean minutes here.
+     */
+    public static long parseRetention(final String name, final String text, final boolean isMinutePlausible)
+    {
+        if (mayMeanMonths(text, isMinutePlausible))
+        {
+            throw new IllegalArgumentException(name + " " + text + " could mean minutes or months");
+        }
+        return parse(name, text);
+    }
+
+    /** Whether a time has a unit that people use both for minutes and for months. */
+    public static boolean mayMeanMonths(final String text, final boolean isMinutePlausible)
+    {
+        return text.matches(isMinutePlausible ? "[\\s\\d.]+M\\s*" : "[\\s\\d.]+[mM]\\s*") &&
+            !text.matches("[\\s0.]+.\\s*");
     }
 
     /** A decimal number of units, rounded down. Throws an {@link IllegalArgumentException} if it is too large. */

@@ -20,11 +20,14 @@ public final class TypedText
      * semicolon or a comment after the value, or another user's home.
      */
     private static final Pattern NOT_LITERAL = Pattern.compile(
-        "^[\"'~\uFEFF=<]|^file:/|[\"';]$|\\s#" +
+        "^[\"'~\uFEFF=<]|^file:/|^\\w\\w+://|[\"';]$|\\s#" +
         "|^[\\p{Pi}\\p{Pf}\\p{Cf}\\h\u201e`]|[\\p{Pi}\\p{Pf}\\p{Cf}\\h`]$");
 
     /** A variable of a shell or of Windows, and the rest of the name in which it stands. */
     private static final Pattern VARIABLE = Pattern.compile("(\\$[{(A-Z_]|(^|/)\\$[a-z]|%[A-Za-z_]{2,}%)[^/]*");
+
+    /** A URL, the "host:path" of NFS, scp and rclone, or a share of Windows. One letter is a drive. */
+    private static final Pattern ADDRESS = Pattern.compile("^[\\w@+][\\w@.+-]+:|^\\[[\\p{XDigit}:]+]:|^\\\\\\\\");
 
     private TypedText()
     {
@@ -50,6 +53,14 @@ public final class TypedText
             throw new IllegalArgumentException(text);
         }
         return SettingsFile.asPath(name);
+    }
+
+    /** Whether a text names a place on another machine, which a file system would take for a relative path. */
+    static boolean isAddress(final String text)
+    {
+        final String host = text.replaceFirst("^/(/[^/]+)/.*", "$1");
+        return ADDRESS.matcher(text).find() && !SettingsFile.isAbsolute(text) ||
+            !host.equals(text) && !SettingsFile.exists(host) && !SettingsFile.exists(text);
     }
 
     /** A remedy, if a text is no path only because of the JVM's locale; otherwise empty. */

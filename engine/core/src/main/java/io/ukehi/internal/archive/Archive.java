@@ -6,12 +6,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -35,7 +37,7 @@ public record Archive(Path path, SortedMap<Integer, List<History>> groups, int g
     /**
      * Finds the histories, and reads no file.
      *
-     * @param identities of the wanted clusters; empty for all.
+     * @param identities of the wanted clusters, as a person writes them; empty for all.
      * @throws StorageException if there is none.
      */
     public static Archive find(final Path path, final Collection<String> identities) throws IOException
@@ -50,7 +52,8 @@ public record Archive(Path path, SortedMap<Integer, List<History>> groups, int g
         for (final String name : names)
         {
             final Path history = real.resolve(name);
-            if (identities.isEmpty() || identities.contains(String.valueOf(history.getFileName())))
+            if (identities.isEmpty() || identities.stream()
+                .anyMatch(identity -> identity.strip().equalsIgnoreCase(String.valueOf(history.getFileName()))))
             {
                 final Matcher group = GROUP.matcher(String.valueOf(history.getParent().getFileName()));
                 counts.add(group.matches() ? Integer.parseInt(group.group(2)) : 1);
@@ -67,8 +70,8 @@ public record Archive(Path path, SortedMap<Integer, List<History>> groups, int g
         if (counts.size() > 1)
         {
             throw new StorageException(
-                path + " has clusters with different numbers of groups: name the directory of one history, or in a " +
-                "restore choose the histories with --cluster");
+                path + " has clusters with different numbers of groups: choose histories with --cluster, or name " +
+                "the directory of one");
         }
 
         return new Archive(path, groups, counts.iterator().next());
@@ -78,7 +81,9 @@ public record Archive(Path path, SortedMap<Integer, List<History>> groups, int g
         throws IOException
     {
         final List<String> names = Objects.requireNonNullElse(directory.list(name), List.of());
-        if (!History.hoursIn(names).isEmpty() || !History.snapshotsIn(names).isEmpty())
+        // A restored cluster names its parent long before it has copied a large snapshot.
+        if (!History.hoursIn(names).isEmpty() || !History.snapshotsIn(names).isEmpty() ||
+            null != new Notes(names).parent())
         {
             histories.add(name);
             return;
@@ -92,23 +97,19 @@ public record Archive(Path path, SortedMap<Integer, List<History>> groups, int g
         }
     }
 
-    /** One for each history of a group. */
+    /** One line for each history of a group, parents before their children. */
     public List<Timeline> timelines(final int groupId) throws IOException
     {
-        final List<Timeline> timelines = new ArrayList<>();
-        for (final History history : groups.get(groupId))
-        {
-            timelines.add(history.contents().timeline());
-        }
-
-        return timelines;
+        return HistoryTree.timelines(groups.get(groupId));
     }
 
     /**
      * The newest term in a history and in those beside it. After a restore that went to the wrong moment, one of those
      * is of the restored cluster, whose fencing tokens the next one must exceed too.
+     *
+     * @param isOwn tells the identities of the cluster that is being restored, whose first members may run already.
      */
-    public static long newestTermBeside(final Path history) throws IOException
+    public static long newestTermBeside(final Path history, final LongPredicate isOwn) throws IOException
     {
         final Path parent = history.toRealPath().getParent();
         final ArchiveDirectory directory = new FileArchive(parent);
@@ -116,7 +117,7 @@ public record Archive(Path path, SortedMap<Integer, List<History>> groups, int g
         for (final String name : Files.isReadable(parent) ? directory.list("") : List.<String>of())
         {
             if (History.IDENTITY.matcher(name).matches() && Files.isDirectory(parent.resolve(name)) &&
-                Files.isReadable(parent.resolve(name)))
+                Files.isReadable(parent.resolve(name)) && !isOwn.test(HexFormat.fromHexDigitsToLong(name)))
             {
                 term = Math.max(term, new History(directory, name).contents().newestTerm());
             }

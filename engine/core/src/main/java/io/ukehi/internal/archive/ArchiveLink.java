@@ -1,5 +1,6 @@
 package io.ukehi.internal.archive;
 
+import io.ukehi.internal.raft.Rehearsal;
 import io.ukehi.internal.snapshot.SnapshotHold;
 import io.ukehi.internal.snapshot.SnapshotManifest;
 
@@ -10,11 +11,17 @@ public final class ArchiveLink
 
     /** Of the cluster; 0 until it has one. It is written after the first index, and before the committed one. */
     public volatile long identity;
+    /** Whether the cluster is a {@link Rehearsal}. The identity then stays 0, so the archiver does nothing. */
+    public volatile boolean isRehearsal;
     /** The last entry that is both committed and in this member's files. */
     public volatile long committedIndex;
     public volatile long firstIndex;
-    /** Cluster time of the last applied entry. */
-    public volatile long timeNs;
+    /** The time of day minus the cluster time, as this member sees it now. */
+    public volatile long clockOffsetNs;
+    /** Whether the member's disk is nearly full. */
+    public volatile boolean isTight;
+    /** A member with a nearly full disk waits for the archive to get this entry, so that it can purge its log. */
+    public volatile long awaitedIndex;
     /** For how long the archive has lacked an entry up to the {@link #committedIndex}. */
     public volatile long lagNs;
     /** The member's newest snapshot; null if it has none. */

@@ -1,10 +1,14 @@
 package io.ukehi.internal.archive;
 
 import io.ukehi.internal.checksum.Crc32c;
+import io.ukehi.internal.log.LogCursor;
+import io.ukehi.internal.log.ParentFile;
 import io.ukehi.internal.os.FileErrors;
+import io.ukehi.internal.raft.ClockRecord;
 import io.ukehi.internal.segment.LogTail;
 import io.ukehi.internal.segment.SegmentHeader;
 import io.ukehi.internal.snapshot.BackupSource;
+import io.ukehi.internal.snapshot.SnapshotException;
 import io.ukehi.internal.snapshot.SnapshotHold;
 import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.internal.storage.Storage;
@@ -27,6 +31,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *   <li>After any failure it drops its drafts, and begins again from what the directory has.</li>
  *   <li>Members that share a directory need no lock. One that finds another ahead of it <b>stands by</b>, until the
  *   archive falls behind. If two write at once, their files overlap, and have the same entries there.</li>
+ *   <li>A copy of a member writes nothing ({@link Admission}).</li>
  * </ol>
  * It has no thread; a separate thread or the simulator calls {@link #doWork}.
  */
@@ -38,16 +43,30 @@ public final class Archiver implements AutoCloseable
     /** Members act at different times, so that one of them sees the other's file. */
     private static final long STAGGER_NS = TimeUnit.MILLISECONDS.toNanos(300);
     private static final int STAGGER_STEPS = 5;
+    private static final long SIGN_OF_LIFE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
     /** Long enough for another member to take over. */
     private static final long GAP_WAIT_NS = TimeUnit.SECONDS.toNanos(15);
 
     /**
      * The member whose files are copied.
      *
-     * @param runId differs at each start.
+     * @param runId      differs at each start.
+     * @param startIndex the last entry of the log at the member's start.
+     * @param parent     the cluster from which this one was restored or recovered; null if none is known.
      */
     public record Member(
-        long clusterId, int groupId, int groupCount, int id, long runId, Storage log, BackupSource.Files snapshots)
+        long clusterId, int groupId, int groupCount, int id, long runId, Storage log, BackupSource.Files snapshots,
+        long logId, Place place, long startIndex, ParentFile.Parent parent)
+    {
+    }
+
+    /**
+     * Tells a member from its copies: see {@link Admission}.
+     *
+     * @param origin       of its files; 0 if the file system does not say.
+     * @param formerOrigin of its files at the start before this one; 0 if that is not known.
+     */
+    public record Place(long origin, long formerOrigin, String address)
     {
     }
 
@@ -58,6 +77,8 @@ public final class Archiver implements AutoCloseable
     private final ErrorHandler errors;
     private final LogFiles log;
     private final Pruning pruning;
+    private final Admission admission;
+    private final LogCursor run = new LogCursor();
     /** A snapshot that does not fit would otherwise fill the archive again each second. */
     private final Pause snapshotPause = new Pause();
     private final long staggerNs;
@@ -67,11 +88,16 @@ public final class Archiver implements AutoCloseable
     private History history;
     /** Null before the first look at the history. */
     private ArchiveFile end;
+    /** The end at that first look. */
+    private ArchiveFile firstEnd;
+    private long nextSignOfLifeNs;
     private ArchiveFile newestSnapshot;
     /** Bytes of entries that this member has published since that snapshot. */
     private long logLength;
     private ArchiveDirectory.Draft draft;
     private int draftLength;
+    /** Has the records of the clocks that are in the draft. */
+    private ClockFinder clocks;
     private SnapshotCopy copy;
     private long lookedNs;
     /** When the end last moved, the archive last failed, or the member found itself cut off. */
@@ -82,6 +108,7 @@ public final class Archiver implements AutoCloseable
     /** Whether the member lacks the entry after the end. */
     private boolean isCutOff;
     private boolean isEnding;
+    private boolean hasDeletedDrafts;
 
     public Archiver(
         final Member member,
@@ -97,6 +124,7 @@ public final class Archiver implements AutoCloseable
         this.errors = errors;
         log = new LogFiles(member.log);
         pruning = new Pruning(policy);
+        admission = new Admission(member);
         staggerNs = member.id % STAGGER_STEPS * STAGGER_NS;
     }
 
@@ -150,11 +178,20 @@ public final class Archiver implements AutoCloseable
         {
             open(link.identity);
         }
-        final boolean isLate = isEnding || link.lagNs >= PUBLISH_LAG_NS + staggerNs;
+        final boolean isLate = isAwaited() || link.lagNs >= PUBLISH_LAG_NS + staggerNs;
         if (null == end || isResting || nowNs - lookedNs >= LOOK_INTERVAL_NS || isLate && null != draft && !isCutOff &&
             log.tail.index() >= toIndex)
         {
             look(nowNs);
+        }
+        if (admission.isRefused())
+        {
+            // A member that has moved says nothing while the others archive, because their next file admits it.
+            if (end.equals(link.contradicted) || link.lagNs >= TAKE_OVER_LAG_NS || isEnding && end.last() < toIndex)
+            {
+                throw admission.refusal(history);
+            }
+            return 0;
         }
         if (end.equals(link.contradicted))
         {
@@ -166,11 +203,17 @@ public final class Archiver implements AutoCloseable
         }
 
         final long waitNs = TAKE_OVER_LAG_NS + staggerNs;
-        isStandingBy &= !isEnding && (link.lagNs < waitNs || nowNs - standingBySinceNs < waitNs);
+        isStandingBy &= !isAwaited() && (link.lagNs < waitNs || nowNs - standingBySinceNs < waitNs);
         final int workCount = isStandingBy ? 0 :
-            (isEnding ? 0 : pruning.doWork(history, link.timeNs, nowNs)) + copyEntries(toIndex, isLate, nowNs);
+            (isEnding ? 0 : pruning.doWork(history, end, nowNs)) + copyEntries(toIndex, isLate, nowNs);
 
         return workCount + copySnapshot(nowNs);
+    }
+
+    /** Whether the member waits for the archive, because it stops or needs the room. */
+    private boolean isAwaited()
+    {
+        return isEnding || null != end && link.awaitedIndex > end.last();
     }
 
     private void open(final long newIdentity) throws IOException
@@ -178,14 +221,9 @@ public final class Archiver implements AutoCloseable
         close();
         history = History.of(directory, Archive.parentOf(member.groupId, member.groupCount), newIdentity);
         end = null;
+        firstEnd = null;
         directory.create(history.name());
-        for (final String name : history.list())
-        {
-            if (name.startsWith(draftPrefix()))
-            {
-                directory.delete(history.nameOf(name));
-            }
-        }
+        hasDeletedDrafts = false;
         pruning.planAgain();
         identity = newIdentity;
     }
@@ -216,14 +254,87 @@ public final class Archiver implements AutoCloseable
         if (null == end || !ArchiveFile.ORIGIN.equals(end) && !files.contains(end))
         {
             pruning.planAgain();
-            moveTo(history.endFor(names, link.firstIndex), nowNs);
+            final ArchiveFile found = history.endFor(names, link.firstIndex);
+            if (null != end && found.last() < end.last() && !admission.isRefused())
+            {
+                errors.onError(new ArchiveException(history.pathOf(end) + " has vanished, so member " + member.id +
+                    " archives the entries after " + found.last() + " again, as far as it has them. A job that " +
+                    "moves files away must leave the newest snapshot, all files after it, and the empty files", null));
+            }
+            moveTo(found, nowNs);
         }
         else
         {
             files.sort(ArchiveFile.BY_FIRST);
             files.forEach(file -> follow(file, nowNs));
         }
+        enter(new Notes(names), nowNs);
         isResting = false;
+    }
+
+    /** Leaves the notes that a history must have before this member's files, unless the member is a copy. */
+    private void enter(final Notes listed, final long nowNs) throws IOException
+    {
+        Notes notes = listed;
+        if (null == firstEnd)
+        {
+            publish(ArchiveFile.ORIGIN.equals(end) ? List.of() : admission.notesForOriginal(listed));
+            notes = new Notes(history.list());
+            firstEnd = end;
+            nextSignOfLifeNs = nowNs;
+        }
+        final String writer = admission.missingNote(notes, this::hasEndAsNewEntry);
+        if (admission.isRefused())
+        {
+            return;
+        }
+        if (!hasDeletedDrafts)
+        {
+            delete(notes.names().stream().filter(name -> name.startsWith(draftPrefix())).toList());
+            hasDeletedDrafts = true;
+        }
+        if (null != writer)
+        {
+            publish(List.of(writer));
+            delete(notes.writersOf(member.logId));
+        }
+        final ParentFile.Parent parent = member.parent;
+        if (null != parent && identity != parent.identity() &&
+            (null == notes.parent() || notes.branchIndex() < parent.index()))
+        {
+            publish(null == notes.parent() ? HistoryTree.firstNotesOf(history, parent) : List.of(Notes.nameOf(parent)));
+        }
+        if (end.last() >= link.committedIndex && (isEnding || nowNs - nextSignOfLifeNs >= 0))
+        {
+            nextSignOfLifeNs = nowNs + SIGN_OF_LIFE_INTERVAL_NS;
+            publish(HistoryTree.signsOfLife(history, notes, end.last()));
+        }
+    }
+
+    private boolean hasEndAsNewEntry()
+    {
+        // Copies that were taken one after another get entries from each other which the original has archived.
+        return !end.equals(firstEnd) && end.last() > member.startIndex && end.last() <= link.committedIndex &&
+            log.seek(end.last()) && log.tail.crc() == end.crc();
+    }
+
+    private void publish(final List<String> notes) throws IOException
+    {
+        for (final String note : notes)
+        {
+            try (ArchiveDirectory.Draft empty = directory.draft(draftName("note")))
+            {
+                empty.publish(history.nameOf(note));
+            }
+        }
+    }
+
+    private void delete(final List<String> names) throws IOException
+    {
+        for (final String name : names)
+        {
+            directory.delete(history.nameOf(name));
+        }
     }
 
     private void onSnapshot(final ArchiveFile newest)
@@ -244,7 +355,7 @@ public final class Archiver implements AutoCloseable
             moveTo(file, nowNs);
             standingBySinceNs = isStandingBy ? standingBySinceNs : nowNs;
             isStandingBy = true;
-            link.problem = null;
+            link.problem = admission.isRefused() ? link.problem : null;
         }
     }
 
@@ -272,9 +383,10 @@ public final class Archiver implements AutoCloseable
 
     private IOException otherLog()
     {
-        return new IOException("the member's log does not lead to " + history.pathOf(end) + ", so the cluster has " +
-            "lost committed entries, for example by going back to older copies of its data. Move all files out of " +
-            history.path() + " to begin anew");
+        return new IOException("the member's log does not lead to " + history.pathOf(end) + ". Either a copy of " +
+            "this cluster writes to the same archive: stop the copy, and move the files that it has written away. Or " +
+            "the cluster has lost committed entries, for example by going back to older copies of its data: move " +
+            "all files out of " + history.path() + " to begin anew, and keep them");
     }
 
     private int copyEntries(final long toIndex, final boolean isLate, final long nowNs) throws IOException
@@ -285,13 +397,14 @@ public final class Archiver implements AutoCloseable
         }
 
         final boolean hasMore = log.tail.index() < toIndex;
-        if (hasMore)
+        final boolean isPurged = hasMore && !addToDraft(toIndex);
+        if (isPurged && log.tail.index() == before.index())
         {
-            final int length = log.read(toIndex);
-            draft.write(draftLength, log.window.byteBuffer().slice(0, length));
-            draftLength += length;
+            moveTo(end, nowNs);
+            isCutOff = true;
+            return 0;
         }
-        if (draftLength < policy.fileLength() && !(isLate && log.tail.index() >= toIndex))
+        if (draftLength < policy.fileLength() && !isPurged && !(isLate && log.tail.index() >= toIndex))
         {
             return hasMore ? 1 : 0;
         }
@@ -301,6 +414,8 @@ public final class Archiver implements AutoCloseable
         SegmentHeader.put(new Crc32c(), header, member.groupId, member.clusterId, before, draftLength);
         draft.write(0, header.byteBuffer().clear());
         final ArchiveFile file = ArchiveFile.of(before.index() + 1, log.tail);
+        publish(clocks.found.stream().map(Notes::nameOf).toList());
+        publish(ArchiveFile.ORIGIN.equals(end) ? List.of(Notes.nameOfBegin(0)) : List.of());
         draft.publish(history.nameOf(file));
         logLength += draftLength;
         moveTo(file, nowNs);
@@ -308,6 +423,18 @@ public final class Archiver implements AutoCloseable
 
         // The lag is still that from before this file, so another step now would publish a tiny one.
         return log.tail.index() < toIndex ? 1 : 0;
+    }
+
+    /** Returns false if the member has purged the next entry. */
+    private boolean addToDraft(final long toIndex) throws IOException
+    {
+        final long lastIndex = log.tail.index();
+        final int length = log.readUnlessPurged(toIndex);
+        run.wrap(log.window, 0, length, (int)(log.tail.index() - lastIndex));
+        clocks.search(run);
+        draft.write(draftLength, log.window.byteBuffer().slice(0, length));
+        draftLength += length;
+        return length > 0;
     }
 
     private boolean beginDraft(final long nowNs) throws IOException
@@ -327,6 +454,7 @@ public final class Archiver implements AutoCloseable
             throw otherLog();
         }
         before.set(log.tail);
+        clocks = new ClockFinder(before.clusterTimeNs());
         draft = directory.draft(draftName("entries"));
         draftLength = SegmentHeader.LENGTH;
 
@@ -352,20 +480,26 @@ public final class Archiver implements AutoCloseable
             return 0;
         }
         link.wantedAfter = -1;
-        if (null == copy)
+        if (!isCopied(hold))
         {
-            copy = new SnapshotCopy(new BackupSource(member.snapshots, hold), directory, draftName("snapshot"));
-        }
-        if (!isEnding && copy.doWork() > 0)
-        {
-            return 1;
+            return isEnding || null == copy ? 0 : 1;
         }
 
         // A snapshot after the end would make a gap.
         final ArchiveFile file = copy.file;
-        if (isEnding || file.last() > end.last() && !isBaseDue)
+        if (file.last() > end.last() && !isBaseDue)
         {
             return 0;
+        }
+        if (file.last() > end.last())
+        {
+            // The records of the clocks before this snapshot are lost, so any of that time may have been an outage.
+            final long offsetNs = null != member.parent && file.last() <= member.parent.index() ?
+                member.parent.offsetNs() :
+                Math.abs(link.clockOffsetNs) > ClockRecord.TOLERANCE_NS ? link.clockOffsetNs : 0;
+            final long outageNs = ArchiveFile.ORIGIN.equals(end) ? file.timeNs() : end.timeNs();
+            publish(List.of(Notes.nameOfGap(new ClockRecord(file.last(), file.timeNs(), offsetNs, outageNs))));
+            publish(ArchiveFile.ORIGIN.equals(end) ? List.of(Notes.nameOfBegin(file.last())) : List.of());
         }
         copy.publish(history);
         snapshotPause.onSuccess();
@@ -378,6 +512,28 @@ public final class Archiver implements AutoCloseable
         }
 
         return 1;
+    }
+
+    /** Copies a part of a snapshot. Drops one that the member has taken back because it needs the room. */
+    private boolean isCopied(final SnapshotHold hold) throws IOException
+    {
+        try
+        {
+            if (null == copy)
+            {
+                copy = new SnapshotCopy(new BackupSource(member.snapshots, hold), directory, draftName("snapshot"));
+            }
+            return !isEnding && 0 == copy.doWork();
+        }
+        catch (final IOException | SnapshotException ex)
+        {
+            if (!hold.isClosed())
+            {
+                throw ex;
+            }
+            dropSnapshot();
+            return false;
+        }
     }
 
     private boolean isSnapshotDue()

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * @param snapshots the oldest first.
  * @param runs      by their first entries.
  */
-public record Contents(History history, List<ArchiveFile> snapshots, List<Run> runs)
+public record Contents(History history, List<ArchiveFile> snapshots, List<Run> runs, Notes notes, TimesOfDay times)
 {
     /** Each state in one of these can be reached, and no other. The oldest first. */
     public List<Span> spans()
@@ -44,10 +44,17 @@ public record Contents(History history, List<ArchiveFile> snapshots, List<Run> r
         return spans;
     }
 
+    /** The line of this history alone. {@link HistoryTree} adds the entries of its ancestors. */
     public Timeline timeline()
     {
-        return new Timeline(history.path(), history.identity(), spans().stream().map(Span::recording).toList(),
-            all().mapToLong(Run::last).max().orElse(0), gaps());
+        final List<Timeline.Part> parts = new ArrayList<>();
+        parts.add(new Timeline.Part(history.identity(), Long.MAX_VALUE));
+        if (null != notes.parent())
+        {
+            parts.addFirst(new Timeline.Part(notes.parent().identity(), notes.parent().index()));
+        }
+        return new Timeline(history.path(), parts, spans().stream().map(Span::recording).toList(),
+            Math.max(notes.branchIndex(), all().mapToLong(Run::last).max().orElse(0)), gaps(), times, false);
     }
 
     private Stream<Run> all()
@@ -55,7 +62,7 @@ public record Contents(History history, List<ArchiveFile> snapshots, List<Run> r
         return Stream.concat(snapshots.stream().map(Run::of), runs.stream()).sorted(Run.BY_FIRST);
     }
 
-    /** Describes each run of missing entries. Those before the oldest span are left out, as retention removes them. */
+    /** Describes each run of missing entries, but for those that retention may have removed. */
     public List<String> gaps()
     {
         final List<Span> spans = spans();
@@ -67,6 +74,13 @@ public record Contents(History history, List<ArchiveFile> snapshots, List<Run> r
         }
 
         final List<String> gaps = new ArrayList<>();
+        final ArchiveFile oldest = spans.getFirst().bases().getFirst();
+        if (oldest.last() > notes.beginIndex())
+        {
+            gaps.add("the history began after entry " + notes.beginIndex() + ", but files before " +
+                history.pathOf(oldest) + " are missing. If you have moved them away on purpose, delete " +
+                String.join(" and ", notes.begins()) + " there");
+        }
         ArchiveFile end = spans.getFirst().end();
         for (final Run run : all().toList())
         {
@@ -81,8 +95,13 @@ public record Contents(History history, List<ArchiveFile> snapshots, List<Run> r
         return gaps;
     }
 
-    /** The term at the end of the newest run or snapshot that can be read; 0 if there is none. */
+    /** The term at the end of the newest run or snapshot that can be read, or the one with which the history began. */
     long newestTerm()
+    {
+        return Math.max(null == notes.parent() ? 0 : notes.parent().term(), newestTermOfFiles());
+    }
+
+    private long newestTermOfFiles()
     {
         for (final Run run : all().toList().reversed())
         {

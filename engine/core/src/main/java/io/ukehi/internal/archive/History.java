@@ -1,6 +1,8 @@
 package io.ukehi.internal.archive;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NotDirectoryException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -27,7 +29,7 @@ public record History(ArchiveDirectory directory, String name)
     }
 
     /** Of the cluster; 0 if the directory has got another name. */
-    long identity()
+    public long identity()
     {
         final Matcher last = IDENTITY.matcher(path().replaceFirst(".*[/\\\\]", ""));
 
@@ -54,7 +56,7 @@ public record History(ArchiveDirectory directory, String name)
         return name.isEmpty() ? file : name + "/" + file;
     }
 
-    /** The snapshots, the hours and the drafts. */
+    /** The snapshots, the hours, the notes and the drafts. */
     List<String> list() throws IOException
     {
         final List<String> names = directory.list(name);
@@ -137,6 +139,34 @@ public record History(ArchiveDirectory directory, String name)
         return end;
     }
 
+    /** The other histories of this group; none if a person has named the directory of this one. */
+    List<History> neighbours() throws IOException
+    {
+        final String parent = name.substring(0, name.lastIndexOf('/') + 1);
+        final List<String> names = name.isEmpty() ? List.of() : listIfAllowed(parent.replaceFirst("/$", ""));
+        return names.stream()
+            .filter(other -> IDENTITY.matcher(other).matches() && !name.equals(parent + other))
+            .map(other -> new History(directory, parent + other)).toList();
+    }
+
+    /** The names in any directory of the archive; none if it is missing, or closed to this user. */
+    List<String> listIfAllowed(final String other) throws IOException
+    {
+        try
+        {
+            return Objects.requireNonNullElse(directory.list(other), List.of());
+        }
+        catch (final AccessDeniedException | NotDirectoryException ignore)
+        {
+            return List.of();
+        }
+    }
+
+    Notes clocks() throws IOException
+    {
+        return new Notes(Objects.requireNonNullElse(directory.list(nameOf(Notes.CLOCKS)), List.of()));
+    }
+
     /** Lists all files, and reads none. A listing may miss a file that appears meanwhile, so a gap needs two. */
     public Contents contents() throws IOException
     {
@@ -148,7 +178,9 @@ public record History(ArchiveDirectory directory, String name)
     private Contents listAll() throws IOException
     {
         final List<String> names = list();
+        final List<Run> runs = runsOf(hoursIn(names));
 
-        return new Contents(this, snapshotsIn(names), runsOf(hoursIn(names)));
+        // A member writes the records of the clocks before their entries, so they are listed after those.
+        return new Contents(this, snapshotsIn(names), runs, new Notes(names), new TimesOfDay(clocks().clocks(runs)));
     }
 }

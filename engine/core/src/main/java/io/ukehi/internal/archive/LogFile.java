@@ -32,12 +32,6 @@ final class LogFile
         history = ofHistory;
         file = newFile;
         read();
-
-        final String fault = length < SegmentHeader.LENGTH ? "it has no header" : SegmentHeader.fault(crc, bytes);
-        if (null != fault)
-        {
-            throw damage(fault);
-        }
         SegmentHeader.before(bytes, tail);
         final long first = tail.index() + 1;
         final int end = LogFiles.follow(crc, bytes, SegmentHeader.LENGTH, length, tail, Long.MAX_VALUE);
@@ -51,19 +45,31 @@ final class LogFile
         position = SegmentHeader.LENGTH;
     }
 
+    /** Checks the header first, so that a foreign file of any length takes no memory. */
     private void read()
     {
-        try (InputStream in = history.directory().open(history.nameOf(file)))
+        final String name = history.nameOf(file);
+        try (InputStream in = history.directory().open(name))
         {
-            length = 0;
-            for (int count = 0; count >= 0;
-                count = in.read(bytes.byteArray(), length, Math.min(READ_LENGTH, bytes.capacity() - length)))
+            length = in.readNBytes(bytes.byteArray(), 0, SegmentHeader.LENGTH);
+            final String fault = length < SegmentHeader.LENGTH ? "it has no header" : SegmentHeader.fault(crc, bytes);
+            if (null != fault)
             {
-                length += count;
-                if (length == bytes.capacity())
-                {
-                    bytes.wrap(Arrays.copyOf(bytes.byteArray(), Math.addExact(length, length / 2)));
-                }
+                throw damage(fault);
+            }
+            final int wholeLength = SegmentHeader.segmentLength(bytes);
+            final long foundLength = history.directory().length(name);
+            if (foundLength != wholeLength)
+            {
+                throw damage("it has " + foundLength + " bytes, and not " + wholeLength);
+            }
+            if (wholeLength > bytes.capacity())
+            {
+                bytes.wrap(Arrays.copyOf(bytes.byteArray(), wholeLength));
+            }
+            for (int count = 1; count > 0 && length < wholeLength; length += count)
+            {
+                count = in.readNBytes(bytes.byteArray(), length, Math.min(READ_LENGTH, wholeLength - length));
             }
         }
         catch (final IOException ex)

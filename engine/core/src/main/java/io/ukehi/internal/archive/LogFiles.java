@@ -68,12 +68,11 @@ final class LogFiles
             return false;
         }
         tail.set(before);
-        while (tail.index() < index)
+        for (int length = 1; length > 0 && tail.index() < index;)
         {
-            read(index);
+            length = readUnlessPurged(index);
         }
-
-        return true;
+        return tail.index() == index;
     }
 
     /** Moves to the beginning of the newest segment that begins at most one entry after an index. */
@@ -105,14 +104,25 @@ final class LogFiles
      */
     int read(final long toIndex)
     {
+        final int length = readUnlessPurged(toIndex);
+        if (0 == length)
+        {
+            throw new StorageException("entry " + (tail.index() + 1) + " in " + name + " is gone");
+        }
+        return length;
+    }
+
+    /** As {@link #read}, but returns 0 if the member has purged the next entry. */
+    int readUnlessPurged(final long toIndex)
+    {
         int length = readSegment(toIndex);
         if (0 == length && findSegment(tail.index()) && before.isSame(tail))
         {
             length = readSegment(toIndex);
         }
-        if (0 == length)
+        if (0 == length && findSegment(tail.index()))
         {
-            throw new StorageException("entry " + (tail.index() + 1) + " in " + name + " is damaged or gone");
+            throw new StorageException("entry " + (tail.index() + 1) + " in " + name + " is damaged");
         }
         position += length;
 

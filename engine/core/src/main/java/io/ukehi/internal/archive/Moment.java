@@ -6,6 +6,8 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalTime;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.Objects;
@@ -25,6 +27,8 @@ public final class Moment
         "(?:(?<year>\\d{4})[-/.](?<month>\\d\\d?)[-/.](?<day>\\d\\d?)(?:,? |[t_]))?" +
         "(?<hour>\\d\\d?):(?<minute>\\d\\d)(?::(?<second>\\d\\d)(?:[.,](?<part>\\d{1,9}))?)?" +
         "(?: ?(?<half>[ap])\\.?m\\b\\.?)?(?: ?(?<zone>[a-z+-].*))?", Pattern.CASE_INSENSITIVE);
+    private static final Pattern DAY =
+        Pattern.compile("(\\d{4}[-/.]\\d\\d?[-/.]\\d\\d?)( [a-z+-].*)?", Pattern.CASE_INSENSITIVE);
     private static final int HALF_DAY = 12;
     private static final int NANO_DIGITS = 9;
 
@@ -51,6 +55,29 @@ public final class Moment
         return new Moment("index " + index, index, null, null, null);
     }
 
+    /** As {@link #parse}, for the first moment of a range. A day alone means its beginning. */
+    public static Moment parseFirst(final String given, final Clock clock)
+    {
+        return parse(withTime(given, "0:00"), clock);
+    }
+
+    /** As {@link #parse}, for the last moment of a range. A day alone means its end. */
+    public static Moment parseLast(final String given, final Clock clock)
+    {
+        return parse(withTime(given, "23:59:59.999999999"), clock);
+    }
+
+    private static String withTime(final String given, final String time)
+    {
+        final Matcher day = DAY.matcher(plain(given));
+        return day.matches() ? day.replaceFirst("$1 " + time + "$2") : given;
+    }
+
+    private static String plain(final String given)
+    {
+        return given.replaceAll("[\\s\\h]+", " ").strip();
+    }
+
     /**
      * Reads a moment.
      *
@@ -59,7 +86,7 @@ public final class Moment
      */
     public static Moment parse(final String given, final Clock clock)
     {
-        final String text = given.replaceAll("[\\s\\h]+", " ").strip();
+        final String text = plain(given);
         if (LATEST.text.equalsIgnoreCase(text))
         {
             return LATEST;
@@ -69,6 +96,11 @@ public final class Moment
             return of(Long.parseLong(text.replaceAll("[,_]", "")));
         }
 
+        if (DAY.matcher(text).matches())
+        {
+            throw new IllegalArgumentException("'" + text + "' is a whole day: write \"" + withTime(text, "0:00") +
+                "\" for its beginning, or \"" + withTime(text, "23:59:59.999") + "\" for its end");
+        }
         final Matcher parts = TIME.matcher(text);
         if (!parts.matches())
         {
@@ -135,34 +167,37 @@ public final class Moment
         return index;
     }
 
-    /** Whether this is a time with its day that comes before a cluster time. */
-    public boolean isBefore(final long timeNs)
+    /** Whether this is a time with its day that comes before another. */
+    public boolean isBefore(final Instant other)
     {
         return null != date && date.atTime(time).atZone(clock.getZone()).withLaterOffsetAtOverlap().toInstant()
-            .isBefore(Instant.EPOCH.plusNanos(timeNs));
+            .isBefore(other);
     }
 
-    /** Whether this is a time with its day that comes after a cluster time. */
-    public boolean isAfter(final long timeNs)
+    /** Whether this is a time with its day that comes after another. */
+    public boolean isAfter(final Instant other)
     {
-        return null != date &&
-            date.atTime(time).atZone(clock.getZone()).toInstant().isAfter(Instant.EPOCH.plusNanos(timeNs));
+        return null != date && date.atTime(time).atZone(clock.getZone()).toInstant().isAfter(other);
     }
 
-    /** Whether this can mean several times from the beginning of a recording until now, even after its end. */
-    boolean isAmbiguous(final long firstNs, final long lastNs)
+    /** The time of day by the person's clock. */
+    long nowNs()
     {
-        final long nowNs = ChronoUnit.NANOS.between(Instant.EPOCH, clock.instant());
-
-        return timesIn(firstNs, Math.max(lastNs, nowNs)).limit(2).count() > 1;
+        return ChronoUnit.NANOS.between(Instant.EPOCH, clock.instant());
     }
 
-    /** The cluster times in a range that this time can mean. A time without a day means each day. */
-    LongStream timesIn(final long firstNs, final long lastNs)
+    /** Writes a time in the zone in which the person has asked; in UTC if this moment is no time. */
+    public String inOwnZone(final Instant other)
+    {
+        return DateTimeFormatter.ISO_OFFSET_DATE_TIME.format(other.atZone(isTime() ? clock.getZone() : ZoneOffset.UTC));
+    }
+
+    /** The times of day that this can mean. One without a day means each day from a recording's beginning until now. */
+    LongStream timesFrom(final long firstNs, final long lastNs)
     {
         final ZoneId zone = clock.getZone();
-        final Instant first = Instant.EPOCH.plusNanos(firstNs);
-        final Instant last = Instant.EPOCH.plusNanos(lastNs);
+        final Instant first = Instant.EPOCH.plusNanos(null != date ? 0 : Math.min(firstNs, lastNs));
+        final Instant last = Instant.EPOCH.plusNanos(null != date ? Long.MAX_VALUE / 2 : Math.max(lastNs, nowNs()));
         final Stream<LocalDate> days = null != date ? Stream.of(date) :
             LocalDate.ofInstant(first, zone).datesUntil(LocalDate.ofInstant(last, zone).plusDays(1));
 

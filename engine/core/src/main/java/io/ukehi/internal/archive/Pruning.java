@@ -10,6 +10,9 @@ import java.util.concurrent.TimeUnit;
  * Removes what retention no longer asks for. It chooses a snapshot as the new beginning, and removes only files that
  * end at or before it. Old snapshots go first, so that an interruption leaves no span with a gap. Each step handles one
  * file or one hour, so that entries are archived in between.
+ * <p>
+ * A snapshot is as old as both the monotonic clocks and the wall clocks say ({@link TimesOfDay#elapsedNs}). So the time
+ * for which all members were down does not count, because it may be the error of a clock.
  */
 final class Pruning
 {
@@ -42,7 +45,7 @@ final class Pruning
     }
 
     /** Returns work done. It pauses after a failure, so a file that it cannot remove holds up no entries. */
-    int doWork(final History history, final long clusterTimeNs, final long nowNs) throws IOException
+    int doWork(final History history, final ArchiveFile end, final long nowNs) throws IOException
     {
         if (0 == policy.retentionNs() && 0 == policy.maxLength() || !pause.isOver(nowNs))
         {
@@ -58,7 +61,7 @@ final class Pruning
         workedNs = nowNs;
         try
         {
-            step(history, clusterTimeNs);
+            step(history, end);
         }
         catch (final IOException ex)
         {
@@ -74,7 +77,7 @@ final class Pruning
         return 1;
     }
 
-    private void step(final History history, final long clusterTimeNs) throws IOException
+    private void step(final History history, final ArchiveFile end) throws IOException
     {
         if (!doomed.isEmpty())
         {
@@ -92,20 +95,24 @@ final class Pruning
         }
         else if (limit.step(history))
         {
-            plan(clusterTimeNs);
+            plan(history.clocks(), end);
             names = null;
         }
     }
 
-    private void plan(final long clusterTimeNs)
+    private void plan(final Notes clocks, final ArchiveFile end)
     {
+        final TimesOfDay times = new TimesOfDay(clocks.clocks(List.of()));
         final List<ArchiveFile> snapshots = History.snapshotsIn(names);
-        final long keptFromNs = 0 == policy.retentionNs() ? Long.MAX_VALUE : clusterTimeNs - policy.retentionNs();
         base = snapshots.stream()
-            .filter(snapshot -> snapshot.timeNs() <= keptFromNs && snapshot.last() <= limit.index())
+            .filter(snapshot -> snapshot.last() <= limit.index())
+            .filter(snapshot -> 0 == policy.retentionNs() || times.elapsedNs(snapshot, end) >= policy.retentionNs())
             .reduce(ArchiveFile.ORIGIN, (older, newer) -> newer);
+        final Notes notes = new Notes(names);
+        doomed.addAll(notes.beginIndex() < base.last() ? notes.begins() : List.of());
         snapshots.stream().filter(snapshot -> snapshot.last() < base.last()).map(ArchiveFile::name)
             .forEach(doomed::add);
+        doomed.addAll(clocks.clocksBefore(base.last()));
         History.hoursIn(names).stream().filter(hour -> hour.compareTo(base.hour()) <= 0).forEach(hours::add);
     }
 

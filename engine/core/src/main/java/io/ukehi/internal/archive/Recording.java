@@ -1,17 +1,21 @@
 package io.ukehi.internal.archive;
 
+import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.backup.BackupFile;
 import io.ukehi.internal.log.LogCursor;
 import io.ukehi.internal.os.FileErrors;
+import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.snapshot.BackupReader;
 import io.ukehi.internal.snapshot.SnapshotException;
 import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.log.StorageException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.time.Instant;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Committed entries without a gap, and the states from which a reader can begin. An archive, a backup and a data
@@ -73,6 +77,21 @@ public record Recording(List<Start> starts, Owner owner, long firstTimeNs, long 
             }
         }
 
+        /** Visits the entries after this state, up to one that the recording has, or until the visitor says false. */
+        public void forEach(final long toIndex, final Predicate<EntryCursor> visitor)
+        {
+            final Entries all = entries.get();
+            final LogCursor run = new LogCursor();
+            for (long last = index; last < toIndex; last++)
+            {
+                Invariant.check(run.next() || all.next(run) && run.next(), "a recording has its entries", last);
+                if (!visitor.test(run))
+                {
+                    return;
+                }
+            }
+        }
+
         /** Reads the whole snapshot as {@link #read} does, and returns its manifest. */
         public SnapshotManifest verify()
         {
@@ -96,10 +115,16 @@ public record Recording(List<Start> starts, Owner owner, long firstTimeNs, long 
             null, timeNs, index, timeNs);
     }
 
+    /** The last entry in the oldest start; 0 if that is the empty state. */
+    long startIndex()
+    {
+        return starts.getFirst().index;
+    }
+
     /** The first entry after which the state is known. */
     public long firstIndex()
     {
-        return Math.max(1, starts.getFirst().index);
+        return Math.max(1, startIndex());
     }
 
     /** The newest start that contains no entry after an index; the oldest if all do. */
@@ -108,31 +133,57 @@ public record Recording(List<Start> starts, Owner owner, long firstTimeNs, long 
         return starts.stream().filter(start -> start.index <= index).reduce(starts.getFirst(), (older, newer) -> newer);
     }
 
-    /** The last entry up to a time. If the time lies before the recording, this is the index of its oldest start. */
+    /**
+     * As {@link #startFor}, but passes over snapshots that cannot be read, while there is an older start.
+     *
+     * @param onDamage gets what is wrong with each of those.
+     */
+    public Start intactStartFor(final long index, final Consumer<String> onDamage)
+    {
+        Start start = startFor(index);
+        for (; start != starts.getFirst(); start = startFor(start.index - 1))
+        {
+            try
+            {
+                start.verify();
+                break;
+            }
+            catch (final StorageException ex)
+            {
+                onDamage.accept(ex.getMessage());
+            }
+        }
+        return start;
+    }
+
+    /** The last entry up to a cluster time. Before the recording, this is the index of its oldest start. */
     long indexAt(final long timeNs)
     {
         final Start from =
             starts.stream().filter(start -> start.timeNs <= timeNs).reduce(starts.getFirst(), (older, newer) -> newer);
-        final Entries entries = from.entries.get();
-        long index = from.index;
-        for (final LogCursor run = new LogCursor(); entries.next(run);)
+        final long[] index = {from.index};
+        from.forEach(lastIndex, entry ->
         {
-            for (; run.next(); index++)
-            {
-                if (run.clusterTimeNs() > timeNs)
-                {
-                    return index;
-                }
-            }
-        }
-
-        return index;
+            index[0] += entry.clusterTimeNs() <= timeNs ? 1 : 0;
+            return entry.clusterTimeNs() <= timeNs;
+        });
+        return index[0];
     }
 
-    @Override
-    public String toString()
+    /** The same entries up to one of them. A reader that looks ahead still gets the later ones. */
+    Recording upTo(final long index, final long timeNs)
     {
-        return "entries " + firstIndex() + " to " + lastIndex + ", " + Instant.EPOCH.plusNanos(firstTimeNs) + " to " +
-            Instant.EPOCH.plusNanos(lastTimeNs);
+        return new Recording(
+            starts.stream().filter(start -> start.index <= index).toList(), owner, firstTimeNs, index, timeNs);
+    }
+
+    /** These entries up to the first state of another recording, which they must reach, and then all of that. */
+    Recording continuedBy(final Recording next)
+    {
+        final Start junction = next.starts.getFirst();
+        final Stream<Start> earlier = starts.stream().filter(start -> start.index < junction.index).map(start ->
+            new Start(start.index, start.timeNs, start.name, start.backup, () -> new JoinedEntries(start, junction)));
+        return new Recording(
+            Stream.concat(earlier, next.starts.stream()).toList(), owner, firstTimeNs, next.lastIndex, next.lastTimeNs);
     }
 }

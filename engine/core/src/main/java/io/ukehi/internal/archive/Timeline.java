@@ -1,115 +1,117 @@
 package io.ukehi.internal.archive;
 
-import java.util.ArrayList;
-import java.util.HashSet;
+import java.time.Instant;
 import java.util.List;
-import java.util.Set;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * All that is recorded of one group of one cluster. It finds the entries that a person means.
+ * All that is recorded of one group on one line: the entries of a cluster, and before them those of the clusters from
+ * which it was restored.
  *
- * @param name       for a person.
- * @param identity   of the cluster; 0 if the name does not tell it.
+ * @param name       for a person; in an archive, the directory of the newest history.
+ * @param parts      the histories on the line, the oldest first.
  * @param recordings the oldest first.
  * @param lastIndex  of the newest entry, which may lie after a gap and in no recording.
  * @param gaps       describes what is missing.
+ * @param isGivenUp  whether its cluster has appended nothing since a related one began.
  */
-public record Timeline(String name, long identity, List<Recording> recordings, long lastIndex, List<String> gaps)
+public record Timeline(
+    String name,
+    List<Part> parts,
+    List<Recording> recordings,
+    long lastIndex,
+    List<String> gaps,
+    TimesOfDay times,
+    boolean isGivenUp)
 {
     /**
-     * Some entries of a recording.
+     * A history on a line.
      *
-     * @param toTimeNs the time that was asked for as the end; 0 if it was an index.
+     * @param identity  of its cluster; 0 if that is not known.
+     * @param lastIndex the last entry that the line has of it; {@link Long#MAX_VALUE} for the newest history.
      */
-    public record Range(Timeline timeline, Recording recording, long fromIndex, long toIndex, long toTimeNs)
+    public record Part(long identity, long lastIndex)
     {
+    }
+
+    /** The line of a backup or a data directory. */
+    public static Timeline of(final String name, final Recording recording, final TimesOfDay times)
+    {
+        return new Timeline(name, List.of(new Part(0, Long.MAX_VALUE)), List.of(recording), recording.lastIndex(),
+            List.of(), times, false);
+    }
+
+    /** Of the newest cluster on the line; 0 if that is not known. */
+    public long identity()
+    {
+        return parts.getLast().identity;
+    }
+
+    /** The identity of the cluster that has appended an entry. */
+    public long ownerOf(final long index)
+    {
+        return parts.stream().filter(part -> index <= part.lastIndex).findFirst().orElseThrow().identity;
+    }
+
+    /** The last entry that this line has in common with another; -1 if they are not related. */
+    public long sharedIndex(final Timeline other)
+    {
+        return other.parts.stream().filter(part -> sharedIndex(part.identity) >= 0)
+            .mapToLong(part -> Math.min(part.lastIndex, sharedIndex(part.identity))).max().orElse(-1);
+    }
+
+    /** The last entry that this line has of a cluster; -1 if that is not on it. */
+    public long sharedIndex(final long identity)
+    {
+        return parts.stream().filter(part -> identity == part.identity).mapToLong(Part::lastIndex).max().orElse(-1);
     }
 
     /**
-     * Finds the entries from one moment to another, both included.
-     *
-     * @param from null for the beginning.
-     * @throws IllegalArgumentException with the spans, unless exactly one range of all timelines fits.
+     * Where a reader of one of the recordings begins by default. Retention shortens only the newest history, and so
+     * leaves a gap after its parent for good. Any other gap is a loss, which a reader must not pass in silence.
      */
-    public static Range find(final List<Timeline> timelines, final Moment from, final Moment to)
+    Recording beginningFor(final Recording recording)
     {
-        final List<Supplier<Range>> ranges = new ArrayList<>();
-        final Set<String> names = new HashSet<>();
-        for (final Timeline timeline : timelines)
+        int first = recordings.indexOf(recording);
+        while (first > 0 &&
+            ownerOf(recordings.get(first - 1).lastIndex()) == ownerOf(recordings.get(first).firstIndex()))
         {
-            for (final Recording recording : timeline.recordings)
-            {
-                for (final long begin : timeline.placesOf(from, recording))
-                {
-                    for (final long end : timeline.placesOf(to, recording))
-                    {
-                        ranges.add(() -> timeline.rangeOf(recording, from, begin, to, end));
-                        names.add(timeline.name);
-                    }
-                }
-            }
+            first--;
         }
-
-        final String asked = from == to ? to.toString() : "the range from " + (null == from ? "the beginning" : from) +
-            " to " + to;
-        final String problem = ranges.isEmpty() ?
-            asked + " is not covered: stay within one of these spans, and write latest for the last entry" :
-            names.size() > 1 ? asked + " lies in the histories of several clusters: name the directory of one" :
-            ranges.size() > 1 || timelines.stream().anyMatch(timeline -> timeline.isAmbiguous(from, to)) ?
-            asked + " can mean more than one time: add the day and the zone, as in 2030-01-08 14:01+02:00" : null;
-        if (null != problem)
-        {
-            throw new IllegalArgumentException(
-                problem + timelines.stream().map(timeline -> "\n" + timeline).collect(Collectors.joining()));
-        }
-
-        return ranges.getFirst().get();
+        return recordings.get(first);
     }
 
-    /** A time may also mean one in a gap or after the end, and another day must not stand in for that. */
-    private boolean isAmbiguous(final Moment from, final Moment to)
+    public Instant firstTime(final Recording recording)
     {
-        return !recordings.isEmpty() && Stream.of(from, to).anyMatch(moment -> null != moment && moment.isTime() &&
-            moment.isAmbiguous(recordings.getFirst().firstTimeNs(), recordings.getLast().lastTimeNs()));
+        return times.at(recording.firstIndex(), recording.firstTimeNs());
     }
 
-    /** The times or the indexes that a moment can mean in a recording. */
-    private long[] placesOf(final Moment moment, final Recording recording)
+    public Instant lastTime(final Recording recording)
     {
-        if (null != moment && moment.isTime())
-        {
-            return moment.timesIn(recording.firstTimeNs(), recording.lastTimeNs()).toArray();
-        }
-        final long index = null == moment ? recordings.getFirst().firstIndex() :
-            Moment.LATEST == moment ? lastIndex : moment.index();
-
-        return index >= recording.firstIndex() && index <= recording.lastIndex() ? new long[]{index} : new long[0];
+        return times.at(recording.lastIndex(), recording.lastTimeNs());
     }
 
-    private Range rangeOf(
-        final Recording recording, final Moment from, final long begin, final Moment to, final long end)
+    /** The entries and the times of one of the recordings. */
+    public String describe(final Recording recording)
     {
-        final long toIndex = to.isTime() ? recording.indexAt(end) : end;
-        if (from == to)
-        {
-            return new Range(this, recording, toIndex, toIndex, to.isTime() ? end : 0);
-        }
-        final long fromIndex = null != from && from.isTime() ? recording.indexAt(begin - 1) + 1 : begin;
-        if (null != from && (from.isTime() == to.isTime() ? begin > end : fromIndex > toIndex + 1))
-        {
-            throw new IllegalArgumentException(from + " comes after " + to + ": exchange them");
-        }
+        return "entries " + recording.firstIndex() + " to " + recording.lastIndex() + ", " + firstTime(recording) +
+            " to " + lastTime(recording);
+    }
 
-        return new Range(this, recording, fromIndex, toIndex, to.isTime() ? end : 0);
+    /** The name, and the histories before the newest. */
+    public String describeLine()
+    {
+        return name + parts.reversed().stream().skip(1)
+            .map(part -> ", which continues " + Notes.hex(part.identity) + " after entry " + part.lastIndex)
+            .collect(Collectors.joining());
     }
 
     @Override
     public String toString()
     {
-        return name + Stream.concat(recordings.stream().map(recording -> "covers " + recording), gaps.stream())
+        return describeLine() + (isGivenUp ? " (given up)" : "") +
+            Stream.concat(recordings.stream().map(recording -> "covers " + describe(recording)), gaps.stream())
             .map(line -> "\n  " + line).collect(Collectors.joining());
     }
 }

@@ -5,6 +5,7 @@ import io.ukehi.internal.backup.BackupFile;
 import io.ukehi.internal.inspect.WalReader;
 import io.ukehi.internal.inspect.WalReport;
 import io.ukehi.internal.log.IdentityFile;
+import io.ukehi.internal.log.LogCursor;
 import io.ukehi.internal.os.FileErrors;
 import io.ukehi.internal.os.LockedFile;
 import io.ukehi.internal.snapshot.BackupSource;
@@ -35,12 +36,15 @@ public final class Timelines implements AutoCloseable
 
     private final Path path;
     private final int groupId;
+    private final List<String> identities;
     private LockedFile lock;
 
-    public Timelines(final Path path, final int groupId)
+    /** @param identities of the wanted clusters, if the path is an archive; empty for all. */
+    public Timelines(final Path path, final int groupId, final List<String> identities)
     {
         this.path = path;
         this.groupId = groupId;
+        this.identities = identities;
     }
 
     /** One for each cluster. No member can start on a data directory from now until {@link #close()}. */
@@ -50,14 +54,16 @@ public final class Timelines implements AutoCloseable
         {
             if (Files.isRegularFile(path))
             {
-                return List.of(timelineOf(Recording.of(choose(BackupFile.verify(path).stream()
-                    .collect(Collectors.toMap(part -> part.manifest().groupId(), part -> part))))));
+                return List.of(Timeline.of(path.toString(), Recording.of(choose(BackupFile.verify(path).stream()
+                    .collect(Collectors.toMap(part -> part.manifest().groupId(), part -> part)))),
+                    TimesOfDay.CLUSTER_TIME));
             }
             if (Files.exists(path.resolve(IdentityFile.FILE_NAME)))
             {
-                return List.of(timelineOf(ofMember(directoryOfGroup())));
+                final Recording recording = ofMember(directoryOfGroup());
+                return List.of(Timeline.of(path.toString(), recording, timesOf(recording)));
             }
-            final Archive archive = Archive.find(path, List.of());
+            final Archive archive = Archive.find(path, identities);
 
             return archive.timelines(choose(archive.groups().keySet().stream()
                 .collect(Collectors.toMap(id -> id, id -> id))));
@@ -68,9 +74,17 @@ public final class Timelines implements AutoCloseable
         }
     }
 
-    private Timeline timelineOf(final Recording recording)
+    /** A data directory has no notes, and its log is short enough to be read once more. */
+    private static TimesOfDay timesOf(final Recording recording)
     {
-        return new Timeline(path.toString(), 0, List.of(recording), recording.lastIndex(), List.of());
+        final Recording.Start oldest = recording.starts().getFirst();
+        final ClockFinder finder = new ClockFinder(oldest.timeNs());
+        final Entries entries = oldest.entries().get();
+        for (final LogCursor run = new LogCursor(); entries.next(run);)
+        {
+            finder.search(run);
+        }
+        return new TimesOfDay(finder.found);
     }
 
     private <T> T choose(final Map<Integer, T> groups)

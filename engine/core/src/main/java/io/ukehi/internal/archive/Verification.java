@@ -1,5 +1,7 @@
 package io.ukehi.internal.archive;
 
+import io.ukehi.internal.log.LogCursor;
+import io.ukehi.internal.raft.ClockRecord;
 import io.ukehi.log.StorageException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -70,6 +72,7 @@ final class Verification
                 else
                 {
                     log.load(history, file);
+                    findMissingNotes();
                     ends.subMap(file.first() - 1, file.last() + 1).values().forEach(all -> all.forEach(log::skipTo));
                 }
             }
@@ -81,6 +84,28 @@ final class Verification
                 }
             }
         }
+    }
+
+    private void findMissingNotes() throws IOException
+    {
+        final LogCursor run = new LogCursor();
+        log.rest(run);
+        while (run.next())
+        {
+            final ClockRecord record = ClockRecord.of(run);
+            // Members may have added the note, or retention may have removed it, since the files were listed.
+            if (contents.times().isContradictedBy(record) && isMissed(record, history.contents()))
+            {
+                damage.add("the times from entry " + record.index() + " on are wrong, because a note is missing: " +
+                    "create the empty file " + history.directory().pathOf(history.nameOf(Notes.nameOf(record))));
+            }
+        }
+    }
+
+    private static boolean isMissed(final ClockRecord record, final Contents now)
+    {
+        return now.times().isContradictedBy(record) &&
+            now.spans().stream().anyMatch(span -> span.bases().getFirst().last() <= record.index());
     }
 
     /** Whether retention has removed a file since it was listed. */

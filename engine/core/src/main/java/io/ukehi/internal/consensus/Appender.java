@@ -4,6 +4,7 @@ import io.ukehi.fencing.FencingToken;
 import io.ukehi.fencing.FencingTokenState;
 import io.ukehi.internal.assertion.CoverageMark;
 import io.ukehi.internal.assertion.Invariant;
+import io.ukehi.internal.raft.ClockRecord;
 import io.ukehi.internal.raft.EntryType;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -11,16 +12,24 @@ import org.agrona.concurrent.UnsafeBuffer;
 /** Writes the leader's entries, each with a fencing token and the cluster's time. */
 final class Appender
 {
+    /** The operator hears of a greater difference between cluster time and the clocks. */
+    private static final long REPORTED_OFFSET_NS = 5_000_000_000L;
+
     private final RaftState state;
     private final FencingTokenState tokens;
     private final Handover handover;
-    private final UnsafeBuffer nothing = new UnsafeBuffer(new byte[0]);
+    private final UnsafeBuffer clockRecord = new UnsafeBuffer(new byte[ClockRecord.LENGTH]);
     /** Whether the first entry of the term is not in the log yet. */
     boolean isNoOpDue;
     /** The last check that this node has appended. */
     long checkIndex;
     /** Token of an entry for which the log had no room. The next entry gets it. */
     private long unusedToken = FencingToken.NONE;
+    /** The offset in the last {@link ClockRecord} of this term, and the cluster time of that entry. */
+    private long recordedOffsetNs;
+    private long recordedNs;
+    /** The protocol that the members had agreed on at that record. */
+    private int recordedProtocol;
 
     Appender(final RaftState state, final FencingTokenState tokens, final Handover handover)
     {
@@ -35,6 +44,7 @@ final class Appender
         tokens.beginTerm(state.term());
         unusedToken = FencingToken.NONE;
         isNoOpDue = true;
+        recordedOffsetNs = 0;
     }
 
     /** Receives the result of an attempt to append the first entry of the term. */
@@ -53,10 +63,44 @@ final class Appender
         return isNoOpDue || handover.isInFlight();
     }
 
-    /** A leader's first entry, which commits those of the terms before it. */
+    /** Appends an entry without a command. As a leader's first entry it commits those of the terms before it. */
     long appendNothing()
     {
-        return append(EntryType.NO_OP, nothing, 0, 0);
+        final long timeNs = stamp();
+        final long exactNs = state.wallNs() - timeNs;
+        final long offsetNs = Math.abs(exactNs) > ClockRecord.TOLERANCE_NS ? exactNs : 0;
+        ClockRecord.encode(clockRecord, offsetNs, state.clusterClock.isAfterOutage ? state.log.lastClusterTimeNs() : 0);
+        final long index = append(EntryType.NO_OP, clockRecord, 0, ClockRecord.LENGTH);
+        if (index > 0)
+        {
+            if (Math.abs(offsetNs) > REPORTED_OFFSET_NS && Math.abs(recordedOffsetNs) <= REPORTED_OFFSET_NS)
+            {
+                state.cluster.onClusterTimeOffset(offsetNs);
+            }
+            recordedOffsetNs = offsetNs;
+            recordedNs = timeNs;
+            recordedProtocol = state.membership.current().protocol();
+        }
+        return index;
+    }
+
+    /** Begins a cycle of a leader. It records a step of the clocks before any command of that cycle. */
+    void onCycle()
+    {
+        if (isNoOpDue)
+        {
+            // The first entry of the term has found no room, so this node may not know the cluster time yet.
+            return;
+        }
+        final long timeNs = state.clusterClock.isStampDue() ? stamp() : timeNs();
+        final long expectedNs = timeNs + ClockRecord.remainderOf(recordedOffsetNs, timeNs - recordedNs);
+        // A member of 0.5.0 may have archived the last record, and has left no note of it.
+        final boolean isUpgraded = 0 != recordedOffsetNs && recordedProtocol != state.membership.current().protocol();
+        if ((isUpgraded || Math.abs(state.wallNs() - expectedNs) > ClockRecord.TOLERANCE_NS) && !isHoldingBack() &&
+            tokens.remaining() > 0)
+        {
+            appendNothing();
+        }
     }
 
     long append(final int type, final DirectBuffer payload, final int offset, final int length)
@@ -67,22 +111,26 @@ final class Appender
             "members stay while leadership is handed over", state.term());
         final long token = FencingToken.NONE == unusedToken ? tokens.issue() : unusedToken;
         Invariant.check(FencingTokenState.EXHAUSTED != token, "a token is left", state.term());
-        final long timeNs = state.clusterClock.stamp(
-            state.term(), state.epochNs() + state.wallCorrectionNs, state.log.lastClusterTimeNs());
-        final long index = state.log.append(type, state.term(), token, timeNs, payload, offset, length);
+        final long index = state.log.append(type, state.term(), token, stamp(), payload, offset, length);
         unusedToken = index < 0 ? token : FencingToken.NONE;
         state.disk.onAppend(index, state.nowNs());
         if (index > 0)
         {
+            state.clusterClock.isAfterOutage = false;
             state.findings.onEntry(type, index, payload, offset, length);
             checkIndex = EntryType.CHECK == type ? index : checkIndex;
         }
         return index;
     }
 
+    private long stamp()
+    {
+        return state.clusterClock.stamp(state.term(), state.wallNs(), state.log.lastClusterTimeNs());
+    }
+
     /** Cluster time of the next entry in this cycle. */
     long timeNs()
     {
-        return state.clusterClock.nextNs(state.epochNs() + state.wallCorrectionNs, state.log.lastClusterTimeNs());
+        return state.clusterClock.nextNs(state.wallNs(), state.log.lastClusterTimeNs());
     }
 }

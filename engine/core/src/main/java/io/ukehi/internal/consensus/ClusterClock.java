@@ -1,5 +1,6 @@
 package io.ukehi.internal.consensus;
 
+import io.ukehi.internal.raft.ClockRecord;
 import io.ukehi.internal.raft.Introduction;
 
 /**
@@ -15,14 +16,18 @@ import io.ukehi.internal.raft.Introduction;
  *   leader's clock may have been ahead.</li>
  *   <li>Wall clocks count only if no member knows the time: when a cluster begins, and after all members were down.
  *   Then the time may jump forward to the median of the wall clocks.</li>
- *   <li>Otherwise time approaches the wall clock by one part in {@value #SLEW} of what elapses, no faster than a poor
- *   quartz may run. So small errors do not add up over the years.</li>
+ *   <li>Otherwise time approaches the wall clock by one part in {@value ClockRecord#SLEW} of what elapses. So
+ *   small errors do not add up over the years. The log records what is left ({@link ClockRecord}).</li>
  * </ul>
  * Cluster time is never earlier than the time of the newest entry.
  */
 final class ClusterClock
 {
-    private static final long SLEW = 1_000;
+    /** An idle leader takes in the slew this often, so that a step of the clocks finds none saved up. */
+    private static final long IDLE_STAMP_NS = 1_000_000_000L;
+
+    /** Whether this node has taken the time from a wall clock or from its log, and no entry records that yet. */
+    boolean isAfterOutage;
 
     private long nowNs;
     /** Whether the time is known. It was {@link #timeNs} when the monotonic clock was {@link #sinceNs}. */
@@ -60,6 +65,7 @@ final class ClusterClock
         if (isEntryNews)
         {
             set(entryTerm, entryNs);
+            isAfterOutage = false;
         }
         if ((isToldNews || isEntryNews) && 0 != toldNs && (0 == entryNs || toldTerm == entryTerm))
         {
@@ -114,9 +120,16 @@ final class ClusterClock
         if (!isSet)
         {
             set(ownTerm, isKnownElsewhere && 0 != newestTime ? newestTime : wallNs);
+            isAfterOutage = true;
         }
         set(ownTerm, nextNs(wallNs, newestTime));
         return timeNs;
+    }
+
+    /** Whether a leader should call {@link #stamp} although it appends nothing. */
+    boolean isStampDue()
+    {
+        return isSet && nowNs - sinceNs >= IDLE_STAMP_NS;
     }
 
     /** What {@link #stamp} would return in this cycle. The time must be known, as it is once this node has stamped. */
@@ -124,7 +137,7 @@ final class ClusterClock
     {
         final long elapsedNs = nowNs - sinceNs;
         final long evenNs = timeNs + elapsedNs;
-        final long slewNs = elapsedNs / SLEW;
+        final long slewNs = elapsedNs / ClockRecord.SLEW;
         return Math.max(newestTime, evenNs + Math.clamp(wallNs - evenNs, -slewNs, slewNs));
     }
 

@@ -106,6 +106,10 @@ public final class Raft implements PeerHandler
             doubt.start();
         }
         election.onCycle();
+        if (state.isLeader())
+        {
+            leadership.appender.onCycle();
+        }
     }
 
     /** Runs elections and heartbeats, and makes a leader without a quorum step down. Returns work done. */
@@ -181,6 +185,13 @@ public final class Raft implements PeerHandler
     public long clusterTimeNs()
     {
         return leadership.appender.timeNs();
+    }
+
+    /** The time of day by the members' clocks minus the cluster time, in nanoseconds; 0 without a leader's time. */
+    public long clockOffsetNs()
+    {
+        final ClusterClock clock = state.clusterClock;
+        return 0 != clock.timeNs() && clock.term() == state.term() ? state.wallNs() - clock.timeNs() : 0;
     }
 
     /** Monotonic time of the next election timeout or heartbeat, in nanoseconds. */

@@ -260,6 +260,12 @@ final class RaftState
         return hasJumped && sinceNs - jumpNs < 0 ? Long.MAX_VALUE : nowNs - sinceNs;
     }
 
+    /** The time of day by the median of the members' clocks. */
+    long wallNs()
+    {
+        return epochNs + wallCorrectionNs;
+    }
+
     long epochNs()
     {
         return epochNs;

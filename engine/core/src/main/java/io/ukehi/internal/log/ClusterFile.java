@@ -167,11 +167,17 @@ public final class ClusterFile implements ClusterMemory, AutoCloseable
      */
     public void onOrigin(final long origin)
     {
-        final long before = runIdOf(FILES);
+        final long before = origin();
         if (0 != origin && origin != before)
         {
             runIdOf(FILES, origin, 0 != before || isCopy() ? 1 : 0);
         }
+    }
+
+    /** The origin that was last recorded; 0 if none was. */
+    public long origin()
+    {
+        return runIdOf(FILES);
     }
 
     @Override

@@ -107,6 +107,15 @@ public interface ClusterListener
     }
 
     /**
+     * This leader has found that cluster time and the members' clocks differ by more than five seconds.
+     *
+     * @param offsetNs how far the clocks are ahead of cluster time, below 0 if they are behind.
+     */
+    default void onClusterTimeOffset(final long offsetNs)
+    {
+    }
+
+    /**
      * Another member accepts commands of another length than this one. Leaders accept only what both do.
      *
      * @param memberId  the other.

@@ -14,7 +14,7 @@ package io.ukehi.internal.raft;
 public final class ClusterVersion
 {
     /** Peer protocol of this release. */
-    public static final int PRESENT = 5;
+    public static final int PRESENT = 6;
 
     /** Instead of a protocol: the peer has not introduced itself, or the log names none. */
     public static final int UNKNOWN = 0;
@@ -22,6 +22,8 @@ public final class ClusterVersion
     /** Instead of a member's id. */
     public static final int NOBODY = 0;
 
+    /** Release 0.6.0: unique ids jump at a restore. */
+    public static final int WITH_ID_JUMPS = 6;
     /** Release 0.5.0: checks in the log, the operator's hold, and the agreed protocol itself. */
     static final int WITH_CHECKS = 5;
     /** Release 0.4.0: request keys, named senders, and limits of timers and replies. */
@@ -88,6 +90,12 @@ public final class ClusterVersion
         return agreed.protocol() >= WITH_CHECKS;
     }
 
+    /** Whether unique ids jump where a restore or a recovery of the quorum has skipped terms. */
+    public static boolean hasIdJumps(final Configuration agreed)
+    {
+        return agreed.protocol() >= WITH_ID_JUMPS;
+    }
+
     /** Whether the log may have request keys and named senders. */
     public static boolean hasKeys(final Configuration agreed)
     {
@@ -151,14 +159,14 @@ public final class ClusterVersion
     }
 
     /**
-     * A member that keeps the cluster from agreeing on this release, or {@link #NOBODY}. It runs an older release, as
+     * A member that keeps the cluster from agreeing on a protocol, or {@link #NOBODY}. It runs 0.4.0 or before, as
      * {@link #protocolOf} tells, or it is absent. An operator could start an absent member with its earlier release.
      */
     public int awaitedMember()
     {
         for (final int id : members.ids())
         {
-            if (!members.isPresent(id) || members.protocolOf(id) < PRESENT)
+            if (!members.isPresent(id) || members.protocolOf(id) < WITH_CHECKS)
             {
                 return id;
             }
@@ -169,7 +177,8 @@ public final class ClusterVersion
     /** The configuration with the protocol that a leader writes. It never falls. */
     public Configuration withAgreedProtocol(final Configuration current)
     {
-        return current.protocol() < PRESENT && NOBODY == awaitedMember() ? current.withProtocol(PRESENT) : current;
+        return current.protocol() < lowestProtocol() && NOBODY == awaitedMember() ?
+            current.withProtocol(lowestProtocol()) : current;
     }
 
     private boolean hasMemberBefore(final int protocol)

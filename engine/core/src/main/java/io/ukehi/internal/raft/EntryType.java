@@ -3,7 +3,10 @@ package io.ukehi.internal.raft;
 /** Types of log entries: the type byte of their frames. Values are part of the format and never reused. */
 public final class EntryType
 {
-    /** A leader's first entry of its term (Raft section 8); without payload. */
+    /**
+     * A leader's first entry of its term (Raft section 8), or a later one that records a step of the clocks. Its
+     * payload is a {@link ClockRecord}.
+     */
     public static final int NO_OP = 1;
 
     /** A command for the state machine. */

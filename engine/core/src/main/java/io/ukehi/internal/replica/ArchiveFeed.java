@@ -3,6 +3,7 @@ package io.ukehi.internal.replica;
 import io.ukehi.internal.archive.ArchiveFile;
 import io.ukehi.internal.archive.ArchiveLink;
 import io.ukehi.internal.raft.RaftLog;
+import io.ukehi.internal.raft.Rehearsal;
 import io.ukehi.internal.snapshot.SnapshotHold;
 
 /**
@@ -17,6 +18,8 @@ final class ArchiveFeed
     private static final long MIN_MARK_INTERVAL_NS = 100_000_000L;
     private static final int MARK_DIVISOR = 8;
     private static final int MARK_COUNT = 256;
+    /** On a nearly full disk, a member waits this long for an archive that works. It then accepts a gap. */
+    private static final long MAX_WAIT_NS = 2_000_000_000L;
 
     private final Replica replica;
     private final ArchiveLink link;
@@ -29,6 +32,9 @@ final class ArchiveFeed
     private long shownIndex;
     private long shownNs;
     private long askedAfter = -1;
+    /** The oldest purge that waits for the archive: the first entry that it would keep, and since when it waits. */
+    private long waitingFrom;
+    private long waitingSinceNs;
 
     ArchiveFeed(final Replica replica, final ArchiveLink link, final long backlogLength)
     {
@@ -37,19 +43,32 @@ final class ArchiveFeed
         this.backlogLength = backlogLength;
     }
 
-    /** The first entry that the log keeps for the archive, if the disk has room. */
-    long keptFrom()
+    /**
+     * The first entry that the log keeps.
+     *
+     * @param wantedFrom the first that it would keep without an archive.
+     */
+    long keptFrom(final long wantedFrom, final boolean isTight)
     {
         final RaftLog log = replica.log();
-
-        return Math.max(archivedIndex() + 1, log.indexBefore(log.lastIndex() + 1, backlogLength));
+        final long lackedFrom = archivedIndex() + 1;
+        if (!isTight || lackedFrom >= waitingFrom)
+        {
+            waitingFrom = isTight ? wantedFrom : 0;
+            waitingSinceNs = shownNs;
+        }
+        link.isTight = isTight;
+        link.awaitedIndex = isTight ? wantedFrom - 1 : 0;
+        final boolean isGivenUp = isTight && (null != link.problem || shownNs - waitingSinceNs > MAX_WAIT_NS);
+        return isGivenUp ? wantedFrom :
+            Math.min(wantedFrom, Math.max(lackedFrom, log.indexBefore(log.lastIndex() + 1, backlogLength)));
     }
 
     private long archivedIndex()
     {
         final ArchiveFile end = link.end;
 
-        return end == link.contradicted ? 0 : end.last();
+        return link.isRehearsal ? replica.log().lastIndex() : end == link.contradicted ? 0 : end.last();
     }
 
     void onCycle(final long nowNs)
@@ -70,8 +89,9 @@ final class ArchiveFeed
         link.contradicted = replica.appliedIndex() <= end.last() && replica.appliedClusterTimeNs() > end.timeNs() ?
             end : null;
         link.firstIndex = log.firstIndex();
-        link.identity = replica.raft().clusterIdentity();
-        link.timeNs = replica.appliedClusterTimeNs();
+        link.clockOffsetNs = replica.raft().clockOffsetNs();
+        link.isRehearsal = Rehearsal.is(replica.raft().clusterIdentity());
+        link.identity = link.isRehearsal ? 0 : replica.raft().clusterIdentity();
         link.snapshot = replica.snapshots.store.newest();
         link.provenFromIndex = replica.snapshots.provenFromIndex;
         link.lagNs = measureLag(index, nowNs);

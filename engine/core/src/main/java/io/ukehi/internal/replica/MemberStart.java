@@ -1,13 +1,17 @@
 package io.ukehi.internal.replica;
 
+import io.ukehi.internal.archive.Archiver;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.log.ClusterFile;
 import io.ukehi.internal.log.DoubtFile;
 import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.log.LogConfig;
+import io.ukehi.internal.log.ParentFile;
 import io.ukehi.internal.log.RecoveryReport;
 import io.ukehi.internal.log.SegmentedLog;
 import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.raft.Rehearsal;
+import io.ukehi.internal.snapshot.BackupSource;
 import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.internal.snapshot.SnapshotException;
 import io.ukehi.internal.snapshot.SnapshotManifest;
@@ -35,6 +39,7 @@ public final class MemberStart implements AutoCloseable
     /** Null until the start has asked the {@link #verifier}. */
     private Optional<SnapshotManifest> intact;
     private long origin;
+    private long formerOrigin;
     private long incarnation;
     private MemberDirectory directory;
     private SnapshotStore snapshots;
@@ -101,6 +106,7 @@ public final class MemberStart implements AutoCloseable
         try
         {
             recovery = log().recovery();
+            formerOrigin = directory.cluster().origin();
             directory.cluster().onOrigin(origin);
             takeIncarnation();
             openSnapshots();
@@ -181,7 +187,28 @@ public final class MemberStart implements AutoCloseable
         }
         config.logId = directory.logId();
         config.isRecovered = 0 != incarnation;
+        final ParentFile.Parent parent = ParentFile.read(storage);
+        if (null != parent && Rehearsal.is(parent.identity()))
+        {
+            // A rehearsal stays one when an operator also tries a recovery of the quorum.
+            config.newIdentity = Rehearsal.identityOf(config.newIdentity);
+        }
         return config.committedTo(Math.max(snapshotIndex, log().recovery().commitIndex()));
+    }
+
+    /**
+     * Describes this member to its archiver. To be called before the member changes its log.
+     *
+     * @param config as {@link #recover} has completed it, with the member's run id and address.
+     * @param log    reads the files of the log on the archiver's thread.
+     */
+    public Archiver.Member forArchive(
+        final RaftConfig config, final int groupCount, final Storage log, final BackupSource.Files files)
+    {
+        return new Archiver.Member(
+            snapshotConfig.clusterId(), snapshotConfig.groupId(), groupCount, memberId, config.runId, log, files,
+            directory.logId(), new Archiver.Place(origin, formerOrigin, config.address), log().lastIndex(),
+            ParentFile.read(storage));
     }
 
     public MemberDirectory directory()

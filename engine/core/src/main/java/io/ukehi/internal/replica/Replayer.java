@@ -152,6 +152,18 @@ public final class Replayer implements AutoCloseable
         return feed.current();
     }
 
+    /** Cluster time of the last applied entry. */
+    public long timeNs()
+    {
+        return applier.appliedClusterTimeNs();
+    }
+
+    /** The number of the last message of a topic; 0 if there was none. */
+    public long lastPublished(final long topic)
+    {
+        return applier.pushes().lastOfTopic(topic);
+    }
+
     public ReplayChecks checks()
     {
         return checks;

@@ -19,9 +19,9 @@ import io.ukehi.raft.Role;
  *   case the log after the previous one stays too, so that a start can do without a damaged newest one.</li>
  *   <li>A member keeps the log that its archive lacks, up to a limit.</li>
  * </ul>
- * On a tight disk that log and the older snapshots go first. If that is not enough, the member is <b>short of
- * space</b>. It then keeps only what answering members need, and on a full disk not even that. What a user has set
- * stays in any case. Duty-cycle thread.
+ * On a tight disk that log and the older snapshots go first, but an archive that works gets a moment to take the log.
+ * If that is not enough, the member is <b>short of space</b>. It then keeps only what answering members need, and on a
+ * full disk not even that. What a user has set stays in any case. Duty-cycle thread.
  */
 final class Retention
 {
@@ -166,7 +166,7 @@ final class Retention
 
     private void purge()
     {
-        final long index = null == archive || isTight ? keptFrom : Math.min(keptFrom, archive.keptFrom());
+        final long index = null == archive ? keptFrom : archive.keptFrom(keptFrom, isTight);
         if (index > log.firstIndex())
         {
             log.purgeTo(index);

@@ -182,7 +182,7 @@ public final class SegmentHeader
         return buffer.getLong(FIRST_INDEX_OFFSET, LITTLE_ENDIAN);
     }
 
-    static int segmentLength(final DirectBuffer buffer)
+    public static int segmentLength(final DirectBuffer buffer)
     {
         return buffer.getInt(SEGMENT_LENGTH_OFFSET, LITTLE_ENDIAN);
     }

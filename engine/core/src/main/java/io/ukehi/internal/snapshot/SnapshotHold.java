@@ -23,6 +23,12 @@ public class SnapshotHold implements AutoCloseable
         return isDamaged;
     }
 
+    /** Whether the snapshot is no longer kept. */
+    public boolean isClosed()
+    {
+        return isClosed;
+    }
+
     @Override
     public void close()
     {

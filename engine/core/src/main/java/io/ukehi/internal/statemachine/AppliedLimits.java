@@ -115,6 +115,7 @@ public final class AppliedLimits
     public void applyLimits(final Configuration agreed)
     {
         state.agreed = agreed;
+        state.services.isCountingRestores = ClusterVersion.hasIdJumps(agreed);
         timers.limit(agreed.timerLimit());
         replies.agree(agreed.replyLimit());
         keys.agree(agreed.keys());

@@ -1,6 +1,8 @@
 package io.ukehi.internal.statemachine;
 
+import io.ukehi.internal.observe.RestoreCount;
 import io.ukehi.internal.raft.EntryCursor;
+import io.ukehi.internal.raft.Terms;
 import io.ukehi.statemachine.Services;
 import java.util.ArrayDeque;
 import java.util.Objects;
@@ -14,6 +16,9 @@ public final class EngineServices implements Services
 
     /** Whether the present or the last callback has done something here that it cannot undo. */
     boolean hasActed;
+    /** Whether the members have agreed on the {@link RestoreCount} at this point of the log. */
+    boolean isCountingRestores;
+    private long restoreCount;
     /** The thread that is in a callback that changes the state; null if there is none. */
     private Thread caller;
     private final EntryCursor entry;
@@ -46,12 +51,21 @@ public final class EngineServices implements Services
     {
         caller = Thread.currentThread();
         hasActed = false;
+        restoreCount = isCountingRestores ? entry.term() / Terms.SKIPPED : 0;
+        if (0 != restoreCount)
+        {
+            RestoreCount.set(restoreCount);
+        }
     }
 
     /** It has ended. */
     void close()
     {
         caller = null;
+        if (0 != restoreCount)
+        {
+            RestoreCount.set(0);
+        }
     }
 
     private void checkOpen()

@@ -8,7 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.LogCursor;
+import io.ukehi.internal.log.ParentFile;
 import io.ukehi.internal.log.SegmentedLog;
+import io.ukehi.internal.raft.ClockRecord;
 import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.internal.storage.ReadOnlyStorage;
@@ -22,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -49,6 +52,10 @@ class ArchiveTest
     private final List<String> errors = new ArrayList<>();
     private final List<AutoCloseable> opened = new ArrayList<>();
     private long nowNs;
+    /** Of the next member. */
+    private Archiver.Place place = new Archiver.Place(1, 0, "host");
+    private long identity = 7;
+    private ParentFile.Parent parent;
 
     /** A log, with what the duty cycle would tell its archiver. */
     private final class Member
@@ -71,10 +78,11 @@ class ArchiveTest
             log = SegmentedLog.open(storage, new LogConfig().segmentLength(1024 * 1024)
                 .maxPayloadLength(MAX_PAYLOAD_LENGTH).durability(Durability.ASYNC).logId(id), () -> nowNs);
             archiver = new Archiver(
-                new Archiver.Member(0, 0, 1, id, id, new ReadOnlyStorage(data), name -> InputStream.nullInputStream()),
+                new Archiver.Member(0, 0, 1, id, id, new ReadOnlyStorage(data), name -> InputStream.nullInputStream(),
+                    id, place, log.lastIndex(), parent),
                 directory, policy, link, error -> errors.add(error.getMessage()));
             opened.addAll(List.of(archiver, log, storage));
-            link.identity = 7;
+            link.identity = identity;
         }
 
         Member append(final int count, final int length)
@@ -309,6 +317,165 @@ class ArchiveTest
         assertTrue(contents().damage().getFirst().contains("differ in entry 3"));
     }
 
+    /** The same log at another place, with a longer end. */
+    private Member copyOfThreeFiles()
+    {
+        threeFiles();
+        close();
+        opened.clear();
+        place = new Archiver.Place(2, 1, "host");
+        return new Member(1, 1 << 20).append(3, 100);
+    }
+
+    @Test
+    void shouldWriteNothingFromACopyUntilTheOperatorDeletesTheNote() throws IOException
+    {
+        final Member copy = copyOfThreeFiles();
+        final List<String> names = contents().history().list();
+        copy.work(60).work(60);
+        assertEquals(3, ranges().size());
+        assertEquals(names, contents().history().list());
+        assertEquals(1, errors.size());
+
+        Files.delete(Path.of(errors.getFirst().replaceFirst(".*copy or has moved.*delete (.*\\.writer).*", "$1")));
+        assertNull(copy.work(6).work(6).link.problem);
+        assertEquals(checksumsOf(copy.log), checksums());
+    }
+
+    @Test
+    void shouldKeepACopyOutOfTheArchiveOfAnEarlierRelease() throws IOException
+    {
+        final Member copy = copyOfThreeFiles();
+        final History history = contents().history();
+        history.directory().delete(history.nameOf(contents().notes().writersOf(1).getFirst()));
+        copy.work(60);
+        for (final long origin : new long[]{2, 1})
+        {
+            assertEquals(3, ranges().size());
+            close();
+            opened.clear();
+            place = new Archiver.Place(origin, origin, "host");
+            new Member(1, 1 << 20).append(0, 0).work(60).work(60);
+        }
+        assertEquals(4, ranges().size());
+    }
+
+    @Test
+    void shouldNotAdmitACopyForAnEntryThatWasArchivedBeforeItsStart() throws IOException
+    {
+        new Member(1, 1 << 20).append(5, 100).work(6);
+        new Member(2, 1 << 20).append(9, 100).work(6);
+        close();
+        opened.clear();
+        place = new Archiver.Place(2, 1, "host");
+        new Member(1, 1 << 20).append(7, 100).work(60).work(60);
+
+        assertEquals(List.of("1-5", "6-9"), ranges());
+        assertEquals(1, errors.size());
+    }
+
+    private List<Timeline> lines() throws IOException
+    {
+        return Archive.find(root.resolve("archive"), List.of()).timelines(0);
+    }
+
+    @Test
+    void shouldTakeAHistoryForGivenUpOnlyUntilItsIdleClusterShowsThatItRuns() throws IOException
+    {
+        final Member idle = threeFiles();
+        identity = 8;
+        parent = new ParentFile.Parent(7, 4, 4, 0, 1);
+        new Member(2, 1 << 20).append(4, 100).work(0);
+        assertEquals(List.of(true, false), lines().stream().map(Timeline::isGivenUp).toList());
+        assertEquals(4, Range.find(lines(), null, Moment.LATEST).toIndex());
+
+        IntStream.range(0, 6).forEach(second -> idle.work(0));
+        assertTrue(assertThrows(IllegalArgumentException.class, () -> Range.find(lines(), null, Moment.LATEST))
+            .getMessage().contains("several clusters"));
+    }
+
+    @Test
+    void shouldBeginALineAfterTheGapThatRetentionLeavesBehindAParent() throws IOException
+    {
+        threeFiles();
+        identity = 8;
+        parent = new ParentFile.Parent(7, 4, 4, 0, 1);
+        final Member child = new Member(2, 1 << 20).append(12, 100).work(6).append(3, 100).work(6);
+        final History history =
+            Archive.find(root.resolve("archive"), List.of("0000000000000008")).groups().get(0).getFirst();
+        final ArchiveFile oldest = history.logsOf(History.hoursIn(history.list())).getFirst();
+        Files.delete(Path.of(history.pathOf(oldest)));
+        Files.createFile(Path.of(history.pathOf(new ArchiveFile(13, 12, oldest.timeNs(), oldest.crc()))));
+
+        final Range range = Range.find(lines(), null, Moment.LATEST);
+        assertEquals(List.of(12L, child.log.lastIndex()), List.of(range.fromIndex(), range.toIndex()));
+    }
+
+    @Test
+    void shouldFindATimeInAGapThatAMemberHasFilled() throws IOException
+    {
+        threeFiles();
+        final History history = contents().history();
+        history.directory().create(history.nameOf(Notes.CLOCKS));
+        Files.createFile(Path.of(history.path(), Notes.nameOfGap(new ClockRecord(8, 8, 0, 3))));
+
+        final Moment moment = Moment.parse("1970-01-01T00:00:00.000000005Z", Clock.systemUTC());
+        assertEquals(5, Range.find(lines(), moment, moment).toIndex());
+    }
+
+    @Test
+    void shouldNameAMissingNoteOfTheClocks() throws IOException
+    {
+        final Member member = new Member(1, 1 << 20).append(3, 100);
+        final UnsafeBuffer payload = new UnsafeBuffer(new byte[ClockRecord.LENGTH]);
+        ClockRecord.encode(payload, 7200 * SECOND_NS, 0);
+        member.log.append(EntryType.NO_OP, 1, 3, 4, payload, 0, payload.capacity());
+        member.append(3, 100).work(6);
+        assertEquals(List.of(), contents().damage());
+
+        final Path note =
+            Path.of(contents().history().path(), Notes.nameOf(new ClockRecord(4, 4, 7200 * SECOND_NS, 0)));
+        Files.delete(note);
+        assertTrue(contents().damage().getFirst().endsWith("create the empty file " + note));
+    }
+
+    @Test
+    void shouldAdmitAMovedMemberWhenAnotherHasArchivedItsNewEntries() throws IOException
+    {
+        final Member moved = copyOfThreeFiles().work(0);
+        place = new Archiver.Place(3, 0, "other");
+        new Member(2, 1 << 20).append(12, 100).work(6);
+        moved.work(0).append(3, 100);
+        IntStream.range(0, 10).forEach(i -> moved.work(8));
+
+        assertEquals(checksumsOf(moved.log), checksums());
+        assertEquals(List.of(), errors);
+    }
+
+    @Test
+    void shouldReportThatItsNewestFileWasMovedAway() throws IOException
+    {
+        final Member member = threeFiles();
+        Files.delete(pathOf(2));
+        member.work(6).work(6);
+
+        assertEquals(1, errors.size());
+        assertTrue(errors.getFirst().contains("has vanished, so member 1 archives the entries after 6 again"));
+        assertEquals(checksumsOf(member.log), checksums());
+    }
+
+    @Test
+    void shouldMissTheOldestFileAlsoIfASnapshotFollowsIt() throws IOException
+    {
+        threeFiles();
+        final ArchiveFile first = logs().getFirst();
+        Files.createFile(Path.of(contents().history().pathOf(new ArchiveFile(4, 3, first.timeNs(), first.crc()))));
+        assertEquals(List.of(), contents().gaps());
+
+        Files.delete(pathOf(0));
+        assertEquals(1, contents().gaps().size());
+    }
+
     @Test
     void shouldFillAGapAfterARestart() throws IOException
     {
@@ -346,7 +513,7 @@ class ArchiveTest
                 }
                 return method.invoke(files, args);
             }));
-        member.append(3, 100).work(6).link.timeNs = 100;
+        member.append(3, 100).work(6);
         Files.createFile(Path.of(contents().history().pathOf(new ArchiveFile(4, 3, 3, member.log.frameCrcAt(3)))));
         IntStream.range(0, 60).forEach(second -> member.append(1, 100).work(6));
 

@@ -41,7 +41,7 @@ class LongHistoryTest
     {
         measuredCount = 0;
         pruning.planAgain();
-        for (int before = 0; pruning.doWork(history, HOURS * HOUR_NS, 0) > 0; before = measuredCount)
+        for (int before = 0; pruning.doWork(history, ArchiveFile.ORIGIN, 0) > 0; before = measuredCount)
         {
             assertTrue(measuredCount - before <= FILES_PER_HOUR + 1, "a step measures one hour at most");
         }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.internal.log.LogCursor;
+import io.ukehi.internal.raft.ClockRecord;
 import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.segment.EntryFrame;
 import java.time.Clock;
@@ -12,8 +13,11 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,12 +53,18 @@ class TimelineTest
             null, timeOf.applyAsLong(first), last, timeOf.applyAsLong(last));
     }
 
-    private static Timeline.Range find(final String from, final String to, final Recording... recordings)
+    private static Range find(final String from, final String to, final Recording... recordings)
+    {
+        return find(TimesOfDay.CLUSTER_TIME, from, to, recordings);
+    }
+
+    private static Range find(final TimesOfDay times, final String from, final String to, final Recording... recordings)
     {
         final Moment end = Moment.parse(to, BERLIN);
 
-        return Timeline.find(
-            List.of(new Timeline("a", 0, List.of(recordings), List.of(recordings).getLast().lastIndex(), List.of())),
+        return Range.find(
+            List.of(new Timeline("a", List.of(new Timeline.Part(0, Long.MAX_VALUE)), List.of(recordings),
+            List.of(recordings).getLast().lastIndex(), List.of(), times, false)),
             to.equals(from) ? end : null == from ? null : Moment.parse(from, BERLIN), end);
     }
 
@@ -75,7 +85,7 @@ class TimelineTest
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {
-        "2030-01-08 | neither an index nor a time of day", "01/08/2030 14:01 | neither", "-5 | neither",
+        "2030-01-08 | 2030-01-08 23:59:59.999", "01/08/2030 14:01 | neither", "-5 | neither",
         "25:01 | no valid time", "2030-02-30 14:01 | no valid time", "14:01 pm | leave out am or pm",
         "14:01 CET | write its zone as", "12:59 | is not covered", "1,001 | covers entries 1 to 100, 2030-01-08T12:01",
         "0 | is not covered", "9999-01-08 14:01 | is not covered"})
@@ -119,9 +129,47 @@ class TimelineTest
     void shouldIncludeBothEndsOfARange()
     {
         final Recording day = recording("2030-01-08T12:00:00Z", 1, 100);
-        final Timeline.Range range = find("14:01", "14:05", day);
+        final Range range = find("14:01", "14:05", day);
 
         assertEquals(List.of(61L, 65L), List.of(range.fromIndex(), range.toIndex()));
         assertTrue(refusal("14:05", "14:01", day).contains("exchange them"));
+    }
+
+    /** The clocks step at an entry of a recording that has begun at 12:00 UTC. */
+    private static ClockRecord step(final long index, final long offsetMinutes)
+    {
+        final Instant time = Instant.parse("2030-01-08T12:00:00Z").plusSeconds(60 * index);
+        return new ClockRecord(
+            index, ChronoUnit.NANOS.between(Instant.EPOCH, time), TimeUnit.MINUTES.toNanos(offsetMinutes), 0);
+    }
+
+    private static String entriesAt(final String time, final ClockRecord... steps)
+    {
+        try
+        {
+            final TimesOfDay times = new TimesOfDay(List.of(steps));
+            return "" + find(times, time, time, recording("2030-01-08T12:00:00Z", 1, 100)).toIndex();
+        }
+        catch (final IllegalArgumentException refusal)
+        {
+            return Pattern.compile("entry (\\d+),").matcher(refusal.getMessage()).results().map(one -> one.group(1))
+                .collect(Collectors.joining(" or "));
+        }
+    }
+
+    /** The clocks are set at entry 50. Before that, a time may mean what they showed or should have shown. */
+    @ParameterizedTest
+    @CsvSource({
+        "20, 13:20:30Z, 60", "20, 12:30:30Z, 10 or 30", "20, 13:00:30Z, 40 or 49",
+        "-20, 13:00:30Z, 80", "-20, 12:10:30Z, 10 or 30", "-20, 12:40:30Z, 40 or 60"})
+    void shouldGoByTheTimeOfDayWhenTheClocksWereSet(final long minutes, final String time, final String entries)
+    {
+        assertEquals(entries, entriesAt("2030-01-08T" + time, step(50, minutes)));
+    }
+
+    @Test
+    void shouldLeaveEarlierTimesAloneWhenAStepIsTakenBack()
+    {
+        assertEquals("30", entriesAt("2030-01-08T12:30:30Z", step(50, 525_600), step(51, 0)));
     }
 }

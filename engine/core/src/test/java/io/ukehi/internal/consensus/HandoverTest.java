@@ -189,6 +189,7 @@ class HandoverTest
         for (int round = 1; round <= 40; round++)
         {
             said.isDiskSlow = round <= 30;
+            said.epochNs = solo.epochNs;
             solo.raft.onIntroduction(2, said);
             solo.pass(SoloRaft.HEARTBEAT_NS).accept(2, 1, round, 1, 1);
             assertFalse(said.isDiskSlow && solo.raft.isTransferring());

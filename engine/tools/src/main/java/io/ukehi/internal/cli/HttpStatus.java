@@ -49,12 +49,13 @@ final class HttpStatus
      * @param groupCount of the member; 1 in the answer for one of several groups.
      * @param plain      what it says about plain datagrams; null unless it has security and takes them.
      * @param certificate what it says about its certificate; null without security, and for 0.3.0 or before.
+     * @param clockOffsetSeconds how far the members' clocks are ahead of cluster time; 0 for 0.5.0 or before.
      * @param certificateEnd when that certificate or one of its issuers expires, in ISO 8601; null in the same cases.
      */
     record Answer(
         InetSocketAddress address, String prefix, int groupId, int groupCount, MemberStatus status, boolean isDiskFull,
         long leaderCommitIndex, String plain, String certificate, String certificateEnd, boolean isCertificateRefused,
-        ArchiveStatus archive)
+        ArchiveStatus archive, double clockOffsetSeconds)
     {
     }
 
@@ -100,7 +101,8 @@ final class HttpStatus
                 address, prefix, (int)status.number("groupId"), status.values.optInt("groups", 1), status.member(),
                 status.values.optBoolean("isDiskFull"), status.values.optLong("leaderCommitIndex"), status.plain(),
                 status.values.optString("certificate", null), status.values.optString("certificateEnd", null),
-                status.values.optBoolean("isCertificateRefused"), ArchiveStatus.of(status.values));
+                status.values.optBoolean("isCertificateRefused"), ArchiveStatus.of(status.values),
+                status.values.optDouble("clockOffsetSeconds", 0));
         }
         catch (final IOException | RuntimeException ignore)
         {

@@ -11,6 +11,7 @@ import io.ukehi.client.MemberVersions;
 import io.ukehi.internal.cli.common.ClusterCommand;
 import io.ukehi.internal.cli.common.Output;
 import io.ukehi.internal.cli.common.SecondsConverter;
+import io.ukehi.internal.raft.Rehearsal;
 import io.ukehi.internal.report.VersionText;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -160,6 +161,10 @@ final class StatusCommand extends ClusterCommand
                 object.put("certificateEnd", answer.certificateEnd());
                 object.put("isCertificateRefused", answer.isCertificateRefused());
             }
+            if (answer.status().nodeId() == member.nodeId())
+            {
+                object.put("clockOffsetSeconds", answer.clockOffsetSeconds());
+            }
             if (answer.status().nodeId() == member.nodeId() && null != answer.archive())
             {
                 object.putAll(answer.archive().object());
@@ -231,7 +236,8 @@ final class StatusCommand extends ClusterCommand
 
     private static void printClusters(final SortedMap<Long, List<Integer>> clusters)
     {
-        clusters.forEach((identity, members) -> System.out.printf("cluster %016x%s%n", identity,
+        clusters.forEach((identity, members) -> System.out.printf("cluster %016x%s%s%n", identity,
+            Rehearsal.is(identity) ? ", a rehearsal, which writes no archive" : "",
             1 == clusters.size() ? "" : ": member " + members.stream().map(String::valueOf).collect(
             Collectors.joining(", "))));
         if (clusters.size() > 1)

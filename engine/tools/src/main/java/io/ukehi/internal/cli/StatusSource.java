@@ -10,6 +10,7 @@ import io.ukehi.client.UkehiClient;
 import io.ukehi.client.UkehiClientException;
 import io.ukehi.internal.cli.common.ClusterOptions;
 import io.ukehi.internal.client.ClusterIdentities;
+import io.ukehi.internal.http.ClusterTimeText;
 import io.ukehi.raft.MemberState;
 import java.time.Duration;
 import java.util.List;
@@ -53,7 +54,9 @@ final class StatusSource implements AutoCloseable
         {
             return answers.stream().flatMap(answer -> Stream.of(
                 answer.isDiskFull() ? "has a full disk: make room for its data directory" : null, answer.plain(),
-                answer.certificate(), null == answer.archive() ? null : answer.archive().note())
+                answer.certificate(), null == answer.archive() ? null : answer.archive().note(),
+                answer.status().nodeId() != status.leaderId() || Math.abs(answer.clockOffsetSeconds()) < 1 ? null :
+                "finds that " + ClusterTimeText.describe(answer.clockOffsetSeconds()))
                 .filter(Objects::nonNull).map(note -> String.format("%6d  %s", answer.status().nodeId(), note)))
                 .toList();
         }

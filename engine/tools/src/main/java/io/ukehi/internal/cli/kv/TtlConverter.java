@@ -1,5 +1,6 @@
 package io.ukehi.internal.cli.kv;
 
+import io.ukehi.internal.settings.TimeText;
 import io.ukehi.kv.KvTransaction;
 import java.util.Locale;
 import java.util.Map;
@@ -18,6 +19,11 @@ final class TtlConverter implements ITypeConverter<Long>
     @Override
     public Long convert(final String text)
     {
+        if (TimeText.mayMeanMonths(text, true))
+        {
+            throw new TypeConversionException(
+                "'" + text + "' could mean minutes or months: write minutes as in 5m, and a month as 30d");
+        }
         final Matcher time = TIME.matcher(text.strip().toLowerCase(Locale.ROOT));
         if (time.matches())
         {

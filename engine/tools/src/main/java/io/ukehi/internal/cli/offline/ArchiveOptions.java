@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import picocli.CommandLine.Option;
 
 /** The options of every command that reads an archive. */
@@ -15,12 +14,17 @@ final class ArchiveOptions
         names = "--cluster",
         paramLabel = "HEX",
         split = ",",
-        description = "Reads only the history of the cluster with this identity, as after a restore. With several " +
-            "groups, name one for each group.")
+        description = "Chooses the history of the cluster with this identity. A restore also follows the line to it. " +
+            "With several groups, name one for each group.")
     private List<String> identities = new ArrayList<>();
+
+    boolean isGiven()
+    {
+        return !identities.isEmpty();
+    }
 
     Archive find(final Path path) throws IOException
     {
-        return Archive.find(path, identities.stream().map(text -> text.strip().toLowerCase(Locale.ROOT)).toList());
+        return Archive.find(path, identities);
     }
 }

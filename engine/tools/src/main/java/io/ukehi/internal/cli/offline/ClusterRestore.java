@@ -162,8 +162,14 @@ public record ClusterRestore(List<GroupRestore> groups, Configuration configurat
         {
             // Each group is a cluster of its own, and all members must derive the same identity for it.
             restore(memberId, directory.resolve("group-" + id), groups.get(id),
-                Math.max(1, configuration.identity() ^ id));
+                identityOf(configuration.identity(), id));
         }
+    }
+
+    /** The identity of a group of a restored cluster. That of group 0 is the one that the restore prints. */
+    static long identityOf(final long identity, final int groupId)
+    {
+        return identity == groupId ? 1 : identity ^ groupId;
     }
 
     private void restore(final int memberId, final Path directory, final GroupRestore group, final long identity)

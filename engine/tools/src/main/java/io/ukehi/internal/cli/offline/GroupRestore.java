@@ -1,11 +1,19 @@
 package io.ukehi.internal.cli.offline;
 
+import io.ukehi.internal.archive.Range;
 import io.ukehi.internal.archive.Recording;
 import io.ukehi.internal.archive.Timeline;
 import io.ukehi.internal.log.LogConfig;
+import io.ukehi.internal.log.ParentFile;
+import io.ukehi.internal.log.SegmentedLog;
+import io.ukehi.internal.raft.ClusterVersion;
 import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.raft.EntryType;
+import io.ukehi.internal.raft.Failure;
+import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.replica.MemberDirectory;
 import io.ukehi.internal.replica.SnapshotStart;
+import io.ukehi.internal.segment.LogTail;
 import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.internal.snapshot.SnapshotOutput;
@@ -14,6 +22,7 @@ import io.ukehi.internal.storage.Storage;
 import io.ukehi.log.Durability;
 import io.ukehi.log.StorageException;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /** What one group of a restored cluster begins with. It knows no paths, so the simulator restores with it too. */
 public final class GroupRestore
@@ -23,7 +32,9 @@ public final class GroupRestore
     final SnapshotManifest snapshot;
     /** The entries after the snapshot; null for a backup. */
     final ArchivedState archived;
-    private final Recording.Start start;
+    final Recording.Start start;
+    /** Whether {@link #fill} has made data of an earlier release into data that such a release refuses. */
+    boolean hasUpgraded;
 
     GroupRestore(final Recording.Start start, final SnapshotManifest snapshot, final ArchivedState archived)
     {
@@ -45,7 +56,7 @@ public final class GroupRestore
      *
      * @param newestTerm of the other clusters that the archive knows for this group.
      */
-    public static GroupRestore of(final Timeline.Range range, final long newestTerm)
+    public static GroupRestore of(final Range range, final long newestTerm)
     {
         return of(ArchivedState.verify(range, newestTerm));
     }
@@ -79,18 +90,15 @@ public final class GroupRestore
         {
             try
             {
-                member.hardState().store(
-                    (null == archived ? snapshot.term() : archived.newestTerm()) + ClusterRestore.SKIPPED_TERMS, 0);
+                member.hardState().store(term(), 0);
                 member.cluster().identity(members.identity());
                 if (null != snapshot)
                 {
                     SnapshotStart.reconcile(store(snapshots, snapshot.withMembers(
                         members.succeeding(Configuration.decode(snapshot.members())).toBytes())), member.log());
                 }
-                if (null != archived)
-                {
-                    archived.appendTo(member.log(), members);
-                }
+                appendEntries(member.log(), members);
+                ParentFile.write(storage, parent());
                 member.log().close();
                 member.doubt().clear();
             }
@@ -99,6 +107,88 @@ public final class GroupRestore
                 // This does nothing if it was already closed cleanly.
                 member.log().abandon();
             }
+        }
+    }
+
+    private long term()
+    {
+        return (null == archived ? snapshot.term() : archived.newestTerm()) + ClusterRestore.SKIPPED_TERMS;
+    }
+
+    private ParentFile.Parent parent()
+    {
+        if (null == archived)
+        {
+            return new ParentFile.Parent(
+                Configuration.decode(snapshot.members()).identity(), index(), start.timeNs(), 0, term());
+        }
+        final Timeline line = archived.range().timeline();
+        // A directory that a person has renamed does not tell its identity.
+        return new ParentFile.Parent(0 != line.ownerOf(index()) ? line.ownerOf(index()) : archived.identity(), index(),
+            archived.last().clusterTimeNs(), line.times().shownNs(start.index(), start.timeNs()) - start.timeNs(),
+            term());
+    }
+
+    /**
+     * Appends the archive's entries to a log that ends with the snapshot, as committed ones. Each configuration gets
+     * the new members and the new identity. Otherwise a member that joins later would take the old identity from them.
+     */
+    private void appendEntries(final SegmentedLog log, final Configuration members)
+    {
+        final Configuration[] newest =
+            {null == snapshot ? members : members.succeeding(Configuration.decode(snapshot.members()))};
+        final LogTail last = null == archived ? new LogTail() : archived.last();
+        if (null == archived)
+        {
+            last.set(snapshot.index(), snapshot.term(), snapshot.token(), start.timeNs(), snapshot.frameCrc());
+        }
+        else
+        {
+            start.forEach(index(), entry ->
+            {
+                final UnsafeBuffer payload =
+                    new UnsafeBuffer(entry.buffer(), entry.payloadOffset(), entry.payloadLength());
+                if (EntryType.CONFIGURATION == entry.type())
+                {
+                    newest[0] = members.succeeding(Configuration.decode(payload, 0, payload.capacity()));
+                    payload.wrap(newest[0].toBytes());
+                }
+                append(log, entry.type(), entry.term(), entry.token(), entry.clusterTimeNs(), payload);
+                return true;
+            });
+            for (final Failure failure : archived.failures())
+            {
+                final UnsafeBuffer payload = new UnsafeBuffer(new byte[Failure.MAX_LENGTH]);
+                append(log, EntryType.FAILURE, last.term(), last.token(), last.clusterTimeNs(),
+                    new UnsafeBuffer(payload, 0, failure.encode(payload, 0)));
+            }
+            log.onCommit(log.lastIndex());
+        }
+        // The members would agree on this only when all are present, and give out ids a second time until then.
+        if (0 != parent().identity() && !ClusterVersion.hasIdJumps(newest[0]))
+        {
+            hasUpgraded = true;
+            append(log, EntryType.CONFIGURATION, last.term(), last.token(), last.clusterTimeNs(),
+                new UnsafeBuffer(newest[0].withProtocol(ClusterVersion.WITH_ID_JUMPS).toBytes()));
+        }
+    }
+
+    private static void append(
+        final SegmentedLog log,
+        final int type,
+        final long term,
+        final long token,
+        final long clusterTimeNs,
+        final DirectBuffer payload)
+    {
+        for (long index; (index = log.append(type, term, token, clusterTimeNs, payload, 0, payload.capacity())) < 0;)
+        {
+            if (Refusal.STORAGE_FULL.is(index))
+            {
+                throw new StorageException("the disk is full: make room, empty the directory, and repeat this");
+            }
+            log.flush();
+            log.flusher().doWork();
         }
     }
 

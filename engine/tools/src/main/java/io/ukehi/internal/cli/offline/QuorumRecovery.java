@@ -7,6 +7,7 @@ import io.ukehi.internal.log.ClusterFile;
 import io.ukehi.internal.log.HardStateFile;
 import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.log.LogConfig;
+import io.ukehi.internal.log.ParentFile;
 import io.ukehi.internal.log.SegmentedLog;
 import io.ukehi.internal.os.Platform;
 import io.ukehi.internal.raft.Configuration;
@@ -118,6 +119,7 @@ public final class QuorumRecovery
             final Configuration before = newest(snapshot, log, isRepeated ? last - 1 : last);
             final Configuration after = next(before, owner.memberId(), voters);
             IdentityFile.incarnation(storage, interimOf(incarnation, owner.memberId()));
+            ParentFile.write(storage, parentOf(before.identity(), snapshot, log));
             final ClusterFile cluster = start.directory().cluster();
             cluster.identity(0);
             cluster.onOrigin(Origin.of(directory));
@@ -145,6 +147,22 @@ public final class QuorumRecovery
             throw new StorageException(
                 ex.gap() + ". Put the snapshot back, use another member, or restore a backup", ex);
         }
+    }
+
+    /** Whichever voter wins, its log has the entries that this member knows to be committed. */
+    private static ParentFile.Parent parentOf(
+        final long identity, final SnapshotManifest snapshot, final SegmentedLog log)
+    {
+        final long index = Math.min(log.recovery().commitIndex(), log.lastIndex());
+        final long term = log.lastTerm() + ClusterRestore.SKIPPED_TERMS;
+        final EntryCursor entry = log.newCursor();
+        if (index >= log.firstIndex() && (null == snapshot || index > snapshot.index()) &&
+            log.read(index, index, SCAN_LENGTH, entry) > 0 && entry.next())
+        {
+            return new ParentFile.Parent(identity, index, entry.clusterTimeNs(), 0, term);
+        }
+        return null == snapshot ? new ParentFile.Parent(identity, 0, 0, 0, term) :
+            new ParentFile.Parent(identity, snapshot.index(), snapshot.clusterTimeNs(), 0, term);
     }
 
     /** Whether an entry is the one that a recovery has appended. No election skips exactly that many terms. */

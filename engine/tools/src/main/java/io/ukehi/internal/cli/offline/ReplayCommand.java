@@ -1,33 +1,28 @@
 package io.ukehi.internal.cli.offline;
 
 import io.ukehi.internal.archive.Moment;
-import io.ukehi.internal.archive.Recording;
+import io.ukehi.internal.archive.Range;
 import io.ukehi.internal.archive.Timeline;
 import io.ukehi.internal.archive.Timelines;
 import io.ukehi.internal.cli.common.Output;
-import io.ukehi.internal.events.EventLine;
 import io.ukehi.internal.http.Json;
-import io.ukehi.internal.raft.DifferentStateException;
 import io.ukehi.replay.Replay;
 import io.ukehi.replay.ReplayStep;
 import io.ukehi.statemachine.StateMachine;
-import io.ukehi.statemachine.StateMachineException;
-import io.ukehi.statemachine.UnknownEntryTypeException;
-import io.ukehi.statemachine.UnknownRulesException;
 import java.io.IOException;
 import java.io.OutputStreamWriter;
 import java.io.PrintStream;
 import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -37,12 +32,15 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "replay",
     description = "Runs an archive, a backup or a stopped member's data directory through a state machine, and " +
-        "prints each command and timer as a line of JSON. Changes nothing. Exit code 1 if the state machine " +
-        "departs from the recorded checks, or a file is damaged or missing.")
+        "prints each command and timer as a line of JSON. Without --jar and --machine, the state machine is the " +
+        "built-in store. Changes nothing. Exit code 1 if the state machine departs from the recorded checks, or a " +
+        "file is damaged or missing.")
 public final class ReplayCommand implements Callable<Integer>
 {
     /** Lines between two looks whether anybody still reads them. */
     private static final int FLUSH_INTERVAL = 1024;
+    /** With a key, a line has the other rows of its command only if there are no more than this. */
+    private static final int MAX_ROWS_BESIDE_KEY = 1000;
 
     @Mixin
     private UserMachine machine;
@@ -74,6 +72,17 @@ public final class ReplayCommand implements Callable<Integer>
         description = "Prints no command, and only compares with the recorded checks. Exit code 1 if there is none.")
     private boolean isQuiet;
 
+    @Option(
+        names = "--same-replies",
+        description = "Exit code 1 also if only the replies differ from the recorded ones.")
+    private boolean areRepliesJudged;
+
+    @Option(
+        names = "--cluster",
+        paramLabel = "HEX",
+        description = "Follows the line that ends with the cluster of this identity, where several could be meant.")
+    private String identity;
+
     @Option(names = "--group", paramLabel = "ID", description = "The group, if the cluster has several.")
     private Integer group;
 
@@ -98,10 +107,7 @@ public final class ReplayCommand implements Callable<Integer>
             throw new IllegalStateException("--table goes only with --to and --key, and --quiet not with --key");
         }
 
-        if (null == table)
-        {
-            clipRange();
-        }
+        clipRange();
         results = System.out;
         out = new PrintWriter(new OutputStreamWriter(results, StandardCharsets.UTF_8));
         // What the state machine prints must not get between the lines.
@@ -110,9 +116,11 @@ public final class ReplayCommand implements Callable<Integer>
         {
             Optional.ofNullable(from).ifPresent(replay::from);
             Optional.ofNullable(group).ifPresent(replay::group);
+            Optional.ofNullable(identity).ifPresent(replay::cluster);
             run(replay, user.create());
 
-            return isQuiet && 0 == replay.checkedIndex() ? 1 : 0;
+            return (isQuiet || areRepliesJudged) && 0 == replay.checkedIndex() ||
+                areRepliesJudged && 0 != replay.otherRepliesIndex() ? 1 : 0;
         }
         catch (final OutputClosed ignore)
         {
@@ -132,44 +140,43 @@ public final class ReplayCommand implements Callable<Integer>
     /** People ask for "today" or "last week", which may reach beyond the archive's ends. A gap is still refused. */
     private void clipRange()
     {
-        final Moment first = null == from ? Moment.LATEST : Moment.parse(from, Clock.systemDefaultZone());
-        final Moment last = Moment.parse(to, Clock.systemDefaultZone());
+        final Moment first = null == from ? Moment.LATEST : Moment.parseFirst(from, Clock.systemDefaultZone());
+        final Moment last = Moment.parseLast(to, Clock.systemDefaultZone());
         if (!first.isTime() && !last.isTime())
         {
             return;
         }
-        try (Timelines timelines = new Timelines(path, Objects.requireNonNullElse(group, Timelines.ONLY_GROUP)))
+        try (Timelines timelines = new Timelines(
+            path, Objects.requireNonNullElse(group, Timelines.ONLY_GROUP), Stream.ofNullable(identity).toList()))
         {
-            final List<Timeline> all = timelines.open();
-            final List<Recording> spans = 1 == all.size() ? all.getFirst().recordings() : List.of();
-            if (!spans.isEmpty() && first.isBefore(spans.getFirst().firstTimeNs()))
-            {
-                System.err.println("ukehi: nothing is recorded before " +
-                    Instant.EPOCH.plusNanos(spans.getFirst().firstTimeNs()) + ", so the replay begins there");
-                from = null;
-            }
-            if (!spans.isEmpty() && last.isAfter(spans.getLast().lastTimeNs()))
-            {
-                System.err.println("ukehi: nothing is recorded after " +
-                    Instant.EPOCH.plusNanos(spans.getLast().lastTimeNs()) + ", so the replay ends there");
-                to = "latest";
-            }
+            final List<Timeline> lines =
+                timelines.open().stream().filter(line -> !line.recordings().isEmpty()).toList();
+            lines.stream().map(line -> line.firstTime(line.recordings().getFirst())).min(Instant::compareTo)
+                .filter(begin -> first.isBefore(begin) && !isCovered(lines, first)).ifPresent(begin ->
+                {
+                    System.err.println(
+                        "ukehi: nothing is recorded before " + first.inOwnZone(begin) + ", so the replay begins there");
+                    from = null;
+                });
+            lines.stream().filter(line -> !line.isGivenUp()).map(line -> line.lastTime(line.recordings().getLast()))
+                .max(Instant::compareTo).filter(end -> last.isAfter(end) && !isCovered(lines, last)).ifPresent(end ->
+                {
+                    System.err.println(
+                        "ukehi: nothing is recorded after " + last.inOwnZone(end) + ", so the replay ends there");
+                    to = "latest";
+                });
         }
+    }
+
+    /** If clocks were wrong, entries in the middle may have times beyond those of the ends. */
+    private static boolean isCovered(final List<Timeline> lines, final Moment moment)
+    {
+        return lines.stream().anyMatch(line -> Range.covers(line, moment));
     }
 
     private RuntimeException explained(final RuntimeException ex)
     {
-        final boolean isOfMachine = ex instanceof DifferentStateException || ex instanceof StateMachineException ||
-            ex instanceof UnknownRulesException || ex instanceof UnknownEntryTypeException;
-        if (isOfMachine && null != ex.getCause() && machine.isGiven())
-        {
-            // The state machine's message may quote a client's text.
-            final StringWriter trace = new StringWriter();
-            ex.getCause().printStackTrace(new PrintWriter(trace));
-            trace.toString().lines().map(EventLine::printable).forEach(System.err::println);
-        }
-
-        return !isOfMachine ? ex : new IllegalStateException(
+        return !machine.explain(ex) ? ex : new IllegalStateException(
             (machine.isGiven() ? "" : "if the cluster does not run the built-in store, add --jar. Otherwise, ") +
             ex.getMessage());
     }
@@ -184,7 +191,7 @@ public final class ReplayCommand implements Callable<Integer>
             {
                 if (null == key || StepText.mentions(row.key(), key))
                 {
-                    print(StepText.of(row));
+                    endLine(Json.of(StepText.of(row)));
                 }
             });
         }
@@ -195,21 +202,35 @@ public final class ReplayCommand implements Callable<Integer>
             (machine.isGiven() ? "" : ". If the cluster does not run the built-in store, add --jar") :
             ". The state is the recorded one up to entry " + replay.checkedIndex()) +
             (0 == replay.otherRepliesIndex() ? "" :
-            ", but replies differ, first before entry " + replay.otherRepliesIndex()));
+            ", but replies differ, first before entry " + replay.otherRepliesIndex()) + ". " + replay.source());
     }
 
     private void onStep(final ReplayStep step)
     {
-        if (null == key || step.rows().stream().anyMatch(row -> StepText.mentions(row.key(), key)) ||
-            step.rows().isEmpty() && StepText.mentions(step.command(), key))
+        final List<ReplayStep.Row> rows = step.rows();
+        final Predicate<ReplayStep.Row> isWanted = row -> null == key || StepText.mentions(row.key(), key);
+        if (null != key &&
+            (rows.isEmpty() ? !StepText.mentions(step.command(), key) : rows.stream().noneMatch(isWanted)))
         {
-            print(StepText.of(step));
+            return;
         }
+        // A bulk command has more rows than the heap can hold, so they are printed one by one.
+        final String head = Json.of(StepText.withoutRows(step));
+        out.append(head, 0, head.length() - 1).append(",\"rows\":[");
+        int count = 0;
+        for (final ReplayStep.Row row : rows)
+        {
+            if (rows.size() <= MAX_ROWS_BESIDE_KEY || isWanted.test(row))
+            {
+                out.append(0 == count++ ? "" : ",").append(Json.of(StepText.of(row)));
+            }
+        }
+        endLine(count == rows.size() ? "]}" : "],\"otherRows\":" + (rows.size() - count) + "}");
     }
 
-    private void print(final Map<String, Object> line)
+    private void endLine(final String rest)
     {
-        out.println(Json.of(line));
+        out.println(rest);
         if (0 == ++lineCount % FLUSH_INTERVAL && results.checkError())
         {
             throw new OutputClosed();

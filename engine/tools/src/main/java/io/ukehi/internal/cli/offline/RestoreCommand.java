@@ -3,14 +3,18 @@ package io.ukehi.internal.cli.offline;
 import io.ukehi.internal.cli.common.Output;
 import io.ukehi.internal.os.OutputFile;
 import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.raft.Rehearsal;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -21,7 +25,8 @@ import picocli.CommandLine.Parameters;
     name = "restore",
     description = "Makes data directories of a new cluster from a backup, or from a moment of an archive. Start its " +
         "members on them as usual, with the same list. Members of the old cluster cannot join. Changes nothing if " +
-        "a file is damaged, the list is wrong or a directory is not empty.")
+        "a file is damaged, the list is wrong or a directory is not empty. With --jar or --machine, it first " +
+        "proves that your build reaches the state.")
 public final class RestoreCommand implements Callable<Integer>
 {
     private static final int HEX = 16;
@@ -59,6 +64,15 @@ public final class RestoreCommand implements Callable<Integer>
     @Mixin
     private RestoreTarget target;
 
+    @Mixin
+    private UserMachine machine;
+
+    @Option(
+        names = "--rehearsal",
+        description = "Makes a cluster only to try the restore. It writes no archive, even with the settings of " +
+            "production.")
+    private boolean isRehearsal;
+
     @Option(names = "--dry-run", description = "Verifies the files and prints the last command, but writes nothing.")
     private boolean isDryRun;
 
@@ -77,8 +91,7 @@ public final class RestoreCommand implements Callable<Integer>
         }
 
         final List<Long> indexes = restore.groups().stream().map(GroupRestore::index).toList();
-        restore.groups().stream().map(group -> group.archived).filter(Objects::nonNull).forEach(
-            state -> (output.isJson() ? System.err : System.out).println("restoring " + state.describe()));
+        report(restore.groups());
         if (isDryRun)
         {
             output.print("nothing was written", "index", indexes.getFirst(), "groups", indexes.size());
@@ -91,8 +104,14 @@ public final class RestoreCommand implements Callable<Integer>
             restore.restore(wanted.getKey(), wanted.getValue());
             made.put(wanted.getKey().toString(), wanted.getValue().toString());
         }
+        if (restore.groups().stream().anyMatch(group -> group.hasUpgraded))
+        {
+            System.err.println("ukehi: start the members with Ukehi 0.6.0 or later, also if your program embeds it. " +
+                "For an earlier release, restore with that release's command");
+        }
         final String name = Output.hex(restore.configuration().identity());
-        final StringBuilder text = new StringBuilder("cluster " + name + " begins with the state " +
+        final StringBuilder text = new StringBuilder("cluster " + name +
+            (Rehearsal.is(restore.configuration().identity()) ? ", a rehearsal," : "") + " begins with the state " +
             (1 == indexes.size() ? "at index " + indexes.getFirst() + ":" :
             "of " + indexes.size() + " groups. Set ukehi.groups=" + indexes.size() + " for:"));
         made.forEach((id, path) -> text.append("\n  member ").append(id).append(": ").append(path));
@@ -104,10 +123,48 @@ public final class RestoreCommand implements Callable<Integer>
                 text.append(0 == id ? ", and use" : "").append(" --to ").append(1 == indexes.size() ? "" : id + "=")
                     .append(indexes.get(id));
             }
+            text.append(!target.hasHadChoice() ? "" : restore.groups().stream()
+                .map(group -> Output.hex(group.archived.range().timeline().identity()))
+                .collect(Collectors.joining(",", " --cluster ", "")));
         }
         output.print(text.toString(),
             "clusterIdentity", name, "index", indexes.getFirst(), "groups", indexes.size(), "directories", made);
         return 0;
+    }
+
+    /** Prints what each group begins with, after the user's state machine has reached that state. */
+    private void report(final List<GroupRestore> groups) throws IOException
+    {
+        final PrintStream results = System.out;
+        final PrintStream remarks = output.isJson() ? System.err : results;
+        // What the state machine prints must not get between the results.
+        System.setOut(System.err);
+        try (UserMachine user = machine)
+        {
+            for (int id = 0; id < groups.size(); id++)
+            {
+                final GroupRestore group = groups.get(id);
+                try (RestoreProof proof = user.isGiven() ? new RestoreProof(group.start, user.create()) : null)
+                {
+                    final String proven = null == proof ? null : proof.run(group.index());
+                    if (null != group.archived)
+                    {
+                        remarks.println("restoring " + new RestoreReport(group.archived, target.momentOf(id))
+                            .describe(null == proof ? null : proof.view));
+                    }
+                    Optional.ofNullable(proven).ifPresent(remarks::println);
+                }
+            }
+        }
+        catch (final RuntimeException ex)
+        {
+            throw !machine.explain(ex) ? ex : new IllegalStateException("nothing was written, because the restored " +
+                "members would stop. Name the build of that time, or another moment: " + ex.getMessage());
+        }
+        finally
+        {
+            System.setOut(results);
+        }
     }
 
     private ClusterRestore prepare() throws IOException
@@ -124,13 +181,14 @@ public final class RestoreCommand implements Callable<Integer>
         try
         {
             final long given = null == identity ? 0 : identityGiven();
+            final long chosen =
+                0 == given && isRehearsal ? Rehearsal.identityOf(ThreadLocalRandom.current().nextLong()) : given;
             if (!Files.isDirectory(file))
             {
-                return ClusterRestore.prepare(file, members, given);
+                return ClusterRestore.prepare(file, members, chosen);
             }
-            final Configuration configuration = ClusterRestore.configurationOf(members, given);
-
-            return ClusterRestore.prepare(target.statesIn(file), configuration, 0 != given);
+            final Configuration configuration = ClusterRestore.configurationOf(members, chosen);
+            return ClusterRestore.prepare(target.statesIn(file, given), configuration, 0 != given);
         }
         catch (final IllegalArgumentException ex)
         {
@@ -140,12 +198,18 @@ public final class RestoreCommand implements Callable<Integer>
 
     private long identityGiven()
     {
-        if (null == member || !identity.matches("[0-9a-f]{16}") || 0 >= Long.parseUnsignedLong(identity, HEX))
+        if (null == member || !identity.matches("[0-9a-f]{16}") || identity.matches("0+|[c-f].*"))
         {
             throw new IllegalArgumentException("--identity goes with --member, and is what the first \"ukehi " +
                 "restore\" has printed");
         }
-        return Long.parseUnsignedLong(identity, HEX);
+        final long given = Long.parseUnsignedLong(identity, HEX);
+        if (isRehearsal && !Rehearsal.is(given))
+        {
+            throw new IllegalArgumentException("the restore that has printed this identity was no rehearsal: " +
+                "restore all members again with --rehearsal");
+        }
+        return given;
     }
 
     private Map<Integer, Path> directories(final Configuration configuration)

@@ -1,7 +1,9 @@
 package io.ukehi.internal.cli.offline;
 
 import io.ukehi.internal.archive.Archive;
+import io.ukehi.internal.archive.HistoryTree;
 import io.ukehi.internal.archive.Moment;
+import io.ukehi.internal.archive.Range;
 import io.ukehi.internal.archive.Timeline;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,9 +14,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -34,13 +38,32 @@ final class RestoreTarget
             "The state has all entries up to there. Repeat it as GROUP=MOMENT for a group that differs.")
     private List<String> texts = new ArrayList<>();
 
+    private Map<Integer, Moment> moments;
+    private boolean hasHadChoice;
+
     boolean isGiven()
     {
         return !texts.isEmpty();
     }
 
-    /** Finds and verifies the state of each group. */
-    List<ArchivedState> statesIn(final Path path) throws IOException
+    /** The moment that was asked for a group. */
+    Moment momentOf(final int groupId)
+    {
+        return moments.getOrDefault(groupId, moments.get(ALL_GROUPS));
+    }
+
+    /** Whether the archive has had more than one history for a group. */
+    boolean hasHadChoice()
+    {
+        return hasHadChoice;
+    }
+
+    /**
+     * Finds and verifies the state of each group.
+     *
+     * @param identity of the new cluster, whose first members may have begun a history already; 0 if it is not known.
+     */
+    List<ArchivedState> statesIn(final Path path, final long identity) throws IOException
     {
         final Archive archive = options.find(path);
         if (!archive.missingGroups().isEmpty())
@@ -49,13 +72,17 @@ final class RestoreTarget
                 ": name the whole archive, and with --cluster the identity of each group");
         }
 
-        final Map<Integer, Moment> moments = moments(archive.groupCount());
-        final List<Timeline.Range> ranges = new ArrayList<>();
+        moments = parse(archive.groupCount());
+        final LongPredicate isOwn = other -> 0 != identity &&
+            IntStream.range(0, archive.groupCount()).anyMatch(id -> other == ClusterRestore.identityOf(identity, id));
+        final List<Range> ranges = new ArrayList<>();
         final Set<Long> commonTimes = new HashSet<>();
         for (int id = 0; id < archive.groupCount(); id++)
         {
-            final List<Timeline> timelines = archive.timelines(id);
-            final Moment moment = moments.getOrDefault(id, moments.get(ALL_GROUPS));
+            final List<Timeline> timelines = HistoryTree.timelines(
+                archive.groups().get(id).stream().filter(history -> !isOwn.test(history.identity())).toList());
+            hasHadChoice |= timelines.size() > 1 || options.isGiven();
+            final Moment moment = momentOf(id);
             if (null == moment)
             {
                 throw new IllegalStateException("add --to with a time, an index or latest" +
@@ -74,36 +101,37 @@ final class RestoreTarget
         }
 
         final List<ArchivedState> states = new ArrayList<>();
-        for (final Timeline.Range range : ranges)
+        for (final Range range : ranges)
         {
-            states.add(ArchivedState.verify(range, Archive.newestTermBeside(Path.of(range.timeline().name()))));
+            states.add(ArchivedState.verify(range, Archive.newestTermBeside(Path.of(range.timeline().name()), isOwn)));
         }
 
         return states;
     }
 
-    private static Timeline.Range find(final List<Timeline> timelines, final Moment moment, final int groupId)
+    private static Range find(final List<Timeline> timelines, final Moment moment, final int groupId)
     {
         try
         {
-            return Timeline.find(timelines, moment, moment);
+            return Range.find(timelines, moment, moment);
         }
         catch (final IllegalArgumentException ex)
         {
-            throw new IllegalStateException(ex.getMessage() + (ALL_GROUPS == groupId ? "" : "\nChoose among " +
-                "histories with --cluster. If the group has been idle since, add --to " + groupId + "=latest"), ex);
+            throw new IllegalStateException(ex.getMessage() +
+                (ALL_GROUPS == groupId ? "" : "\nIf the group has been idle since, add --to " + groupId + "=latest"),
+                ex);
         }
     }
 
-    private Map<Integer, Moment> moments(final int groupCount)
+    private Map<Integer, Moment> parse(final int groupCount)
     {
-        final Map<Integer, Moment> moments = new HashMap<>();
+        final Map<Integer, Moment> parsed = new HashMap<>();
         for (final String text : texts)
         {
             final Matcher parts = OF_GROUP.matcher(text);
             final int id = parts.matches() ? Integer.parseInt(parts.group(1)) : ALL_GROUPS;
             final Moment moment = Moment.parse(parts.matches() ? parts.group(2) : text, Clock.systemDefaultZone());
-            if (id >= groupCount || null != moments.put(id, moment))
+            if (id >= groupCount || null != parsed.put(id, moment))
             {
                 throw new IllegalStateException(
                     "--to " + text + ": give one moment for each of the groups 0 to " + (groupCount - 1));
@@ -114,6 +142,6 @@ final class RestoreTarget
             }
         }
 
-        return moments;
+        return parsed;
     }
 }

@@ -42,10 +42,14 @@ final class StepText
     {
     }
 
-    static Map<String, Object> of(final ReplayStep step)
+    static Map<String, Object> withoutRows(final ReplayStep step)
     {
         final Map<String, Object> object =
-            Output.object("index", step.index(), "time", step.time(), "kind", nameOf(step.callback()));
+            Output.object("index", step.index(), "time", step.timeOfDay(), "kind", nameOf(step.callback()));
+        if (!step.time().equals(step.timeOfDay()))
+        {
+            object.put("clusterTime", step.time());
+        }
         if (Callback.COMMAND == step.callback())
         {
             // The id of an embedding program is random, and has too many bits for many readers of JSON.
@@ -59,8 +63,7 @@ final class StepText
         object.putAll(Output.object("outcome", nameOf(step.outcome()), "result", plain(step.result()),
             "messages", step.messages().stream().map(message -> Output.object(
                 message.isOfTopic() ? "topic" : "session", message.target(), "number", message.number(),
-                "content", plain(message.content()))).toList(),
-            "rows", step.rows().stream().map(StepText::of).toList()));
+                "content", plain(message.content()))).toList()));
 
         return object;
     }
@@ -115,7 +118,7 @@ final class StepText
             !Character.isLetterOrDigit(string.codePointAt(at));
     }
 
-    private static Object plain(final Object value)
+    static Object plain(final Object value)
     {
         return switch (value)
         {

@@ -1,11 +1,18 @@
 package io.ukehi.internal.cli.offline;
 
 import io.ukehi.internal.cli.common.MissingClass;
+import io.ukehi.internal.events.EventLine;
 import io.ukehi.internal.os.OwnDirectory;
+import io.ukehi.internal.raft.DifferentStateException;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.statemachine.StateMachine;
+import io.ukehi.statemachine.StateMachineException;
+import io.ukehi.statemachine.UnknownEntryTypeException;
+import io.ukehi.statemachine.UnknownRulesException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Modifier;
@@ -34,8 +41,7 @@ final class UserMachine implements AutoCloseable
     @Option(
         names = "--jar",
         paramLabel = "FILE",
-        description = "Your jar, also one of Spring Boot. Other libraries come from UKEHI_CLASSPATH. Without it and " +
-            "without --machine, the state machine is the built-in store.")
+        description = "Your jar, also one of Spring Boot. Other libraries come from UKEHI_CLASSPATH.")
     private Path jar;
 
     @Option(
@@ -47,6 +53,7 @@ final class UserMachine implements AutoCloseable
 
     private Path scratch;
     private URLClassLoader loader;
+    private Class<?> machineClass;
     private UnsupportedClassVersionError tooNew;
 
     boolean isGiven()
@@ -61,12 +68,30 @@ final class UserMachine implements AutoCloseable
             return new KvStateMachine();
         }
 
-        final List<URL> urls = new ArrayList<>();
-        final List<String> names = null == jar ? List.of() : open(urls);
-        loader = new JarFirstLoader(urls);
-        Thread.currentThread().setContextClassLoader(loader);
+        if (null == machineClass)
+        {
+            final List<URL> urls = new ArrayList<>();
+            final List<String> names = null == jar ? List.of() : open(urls);
+            loader = new JarFirstLoader(urls);
+            Thread.currentThread().setContextClassLoader(loader);
+            machineClass = choose(names);
+        }
+        return newInstance(machineClass);
+    }
 
-        return newInstance(choose(names));
+    /** Whether an exception of a replay is the state machine's doing. If so, prints the machine's own stack trace. */
+    boolean explain(final RuntimeException ex)
+    {
+        final boolean isOfMachine = ex instanceof DifferentStateException || ex instanceof StateMachineException ||
+            ex instanceof UnknownRulesException || ex instanceof UnknownEntryTypeException;
+        if (isOfMachine && null != ex.getCause() && isGiven())
+        {
+            // The state machine's message may quote a client's text.
+            final StringWriter trace = new StringWriter();
+            ex.getCause().printStackTrace(new PrintWriter(trace));
+            trace.toString().lines().map(EventLine::printable).forEach(System.err::println);
+        }
+        return isOfMachine;
     }
 
     /** Returns the names of the jar's own classes. Those of a Spring Boot jar can be loaded only once unpacked. */

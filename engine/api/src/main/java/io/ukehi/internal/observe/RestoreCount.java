@@ -1,0 +1,30 @@
+package io.ukehi.internal.observe;
+
+/**
+ * Tells a machine with tables how far its unique ids must have jumped. The engine says that through the thread of a
+ * callback, because a user's wrapper may replace the services, and must not change the state by that.
+ * <p>
+ * The count is the number of restores and recoveries of the quorum that the term of the present entry shows. A restore
+ * from an archive also counts those that it replaces. The count is 0 until all members have agreed to use it, so the
+ * entries of earlier releases replay as they did.
+ */
+public final class RestoreCount
+{
+    /** An array, so that setting allocates nothing, and a thread keeps no class of Ukehi. */
+    private static final ThreadLocal<long[]> OF_THREAD = ThreadLocal.withInitial(() -> new long[1]);
+
+    private RestoreCount()
+    {
+    }
+
+    /** The count for the callback that this thread is in; 0 outside of one. */
+    public static long get()
+    {
+        return OF_THREAD.get()[0];
+    }
+
+    public static void set(final long count)
+    {
+        OF_THREAD.get()[0] = count;
+    }
+}

@@ -1,0 +1,128 @@
+package io.ukehi.internal.archive;
+
+import io.ukehi.internal.log.ParentFile.Parent;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Relates the histories of one group. A restore or a recovery of the quorum begins a history that names its parent,
+ * and the entry at which it has branched. A {@link Timeline} leads from the oldest ancestor to one history.
+ * <p>
+ * A new history also notes how far the others had got. One that has got no further since, and has given no sign
+ * of life, is <b>given up</b>. That needs no clock, and tells a restore from a test that has run beside production.
+ */
+public final class HistoryTree
+{
+    private HistoryTree()
+    {
+    }
+
+    /** The notes with which a history begins. The last one names the parent, so it shows that all are there. */
+    static List<String> firstNotesOf(final History history, final Parent parent) throws IOException
+    {
+        final List<String> notes = new ArrayList<>();
+        for (final Map.Entry<History, Notes> other : neighboursOf(history).entrySet())
+        {
+            final long lastIndex = other.getKey().endFor(other.getValue().names(), Long.MAX_VALUE).last();
+            notes.add(
+                Notes.nameOfAfter(other.getKey().identity(), Math.max(lastIndex, other.getValue().branchIndex())));
+        }
+        notes.add(Notes.nameOf(parent));
+        return notes;
+    }
+
+    /** The notes with which an idle cluster contradicts the histories that take it for given up. */
+    static List<String> signsOfLife(final History history, final Notes own, final long lastIndex) throws IOException
+    {
+        return neighboursOf(history).entrySet().stream()
+            .filter(other -> other.getValue().comesAfter(history.identity(), lastIndex))
+            .map(other -> other.getKey().identity()).filter(identity -> !own.hasOutlived(identity))
+            .map(Notes::nameOfOutlived).toList();
+    }
+
+    /** What belongs to somebody else is left out, because it must not keep this cluster from archiving. */
+    private static Map<History, Notes> neighboursOf(final History history) throws IOException
+    {
+        final Map<History, Notes> found = new LinkedHashMap<>();
+        for (final History other : history.neighbours())
+        {
+            final List<String> names = other.listIfAllowed(other.name());
+            if (!names.isEmpty())
+            {
+                found.put(other, new Notes(names));
+            }
+        }
+        return found;
+    }
+
+    /** The line of each of some histories, parents before their children. Ancestors need not be among them. */
+    public static List<Timeline> timelines(final List<History> histories) throws IOException
+    {
+        final Map<Timeline, Notes> lines = new LinkedHashMap<>();
+        for (final History history : histories)
+        {
+            final Contents contents = history.contents();
+            lines.put(lineOf(contents, new HashSet<>()), contents.notes());
+        }
+        return lines.keySet().stream().map(line -> new Timeline(
+            line.name(), line.parts(), line.recordings(), line.lastIndex(), line.gaps(), line.times(),
+            lines.entrySet().stream().anyMatch(other -> other.getKey().sharedIndex(line) >= 0 &&
+            other.getValue().comesAfter(line.identity(), line.lastIndex()) &&
+            !lines.get(line).hasOutlived(other.getKey().identity()))))
+            .sorted(Comparator.comparingInt(line -> line.parts().size())).toList();
+    }
+
+    /** @param visited ends a circle, which only renamed directories can make. */
+    private static Timeline lineOf(final Contents contents, final Set<Long> visited) throws IOException
+    {
+        final Timeline own = contents.timeline();
+        final Parent parent = contents.notes().parent();
+        final History earlier = null == parent || !visited.add(own.identity()) ? null :
+            contents.history().neighbours().stream().filter(other -> parent.identity() == other.identity())
+            .findFirst().orElse(null);
+        return null == earlier ? own : join(lineOf(earlier.contents(), visited), parent, own);
+    }
+
+    /** A history begins with a snapshot at or before its branch, so the line passes over to its files there. */
+    private static Timeline join(final Timeline earlier, final Parent parent, final Timeline own)
+    {
+        final long ownIndex = own.recordings().isEmpty() ? Long.MAX_VALUE : own.recordings().getFirst().startIndex();
+        final List<Recording> recordings = new ArrayList<>(earlier.recordings());
+        recordings.removeIf(recording -> recording.startIndex() >= ownIndex || recording.startIndex() > parent.index());
+        final List<String> gaps = new ArrayList<>(recordings.size() > 1 ? earlier.gaps() : List.of());
+        final Recording last = recordings.isEmpty() ? null : recordings.removeLast();
+        if (null != last && ownIndex <= Math.min(parent.index(), last.lastIndex()))
+        {
+            recordings.add(last.continuedBy(own.recordings().getFirst()));
+            own.recordings().stream().skip(1).forEach(recordings::add);
+        }
+        else
+        {
+            if (null != last)
+            {
+                recordings.add(last.lastIndex() <= parent.index() ? last : last.upTo(parent.index(), parent.timeNs()));
+            }
+            if (null != last && !own.recordings().isEmpty())
+            {
+                gaps.add("the entries after " + recordings.getLast().lastIndex() + " are missing, up to the first " +
+                    "snapshot of " + own.name());
+            }
+            recordings.addAll(own.recordings());
+        }
+        gaps.addAll(own.gaps());
+        final List<Timeline.Part> parts = new ArrayList<>();
+        earlier.parts().forEach(
+            part -> parts.add(new Timeline.Part(part.identity(), Math.min(part.lastIndex(), parent.index()))));
+        parts.add(own.parts().getLast());
+        final boolean hasBranch = earlier.recordings().stream().anyMatch(any -> any.startIndex() <= parent.index());
+        final boolean hasBegin = earlier.recordings().stream().anyMatch(any -> any.startIndex() <= ownIndex);
+        return new Timeline(own.name(), parts, recordings, own.lastIndex(), gaps, !hasBranch ? own.times() :
+            earlier.times().continuedBy(own.times(), hasBegin ? parent.index() : 0, parent.index()), false);
+    }
+}

@@ -1,0 +1,74 @@
+package io.ukehi.internal.raft;
+
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+/**
+ * How cluster time stands to the members' clocks from an entry on. It is the payload of a {@link EntryType#NO_OP}.
+ * Releases up to 0.5.0 write that entry without a payload and ignore any, so no agreement is needed.
+ * <pre>
+ *   0               8               16
+ *  +---------------+---------------+
+ *  |  offset  i64  |  outage  i64  |
+ *  +---------------+---------------+
+ * </pre>
+ * The offset shrinks by one part in {@value #SLEW} of the time that passes. A leader appends a record when its term
+ * begins, and whenever the clocks depart from that rule by more than {@link #TOLERANCE_NS}.
+ *
+ * @param index    of the entry.
+ * @param timeNs   cluster time of the entry.
+ * @param offsetNs the time of day minus the cluster time.
+ * @param outageNs if no member knew the time, as after all were down: the cluster time of the entry before. Only wall
+ *                 clocks vouch for the time between the two entries. Otherwise 0.
+ */
+public record ClockRecord(long index, long timeNs, long offsetNs, long outageNs)
+{
+    /** Bytes of the payload. */
+    public static final int LENGTH = 2 * Long.BYTES;
+
+    /** Cluster time approaches the time of day by one part in so many, no faster than a poor quartz may run. */
+    public static final long SLEW = 1_000;
+
+    /** The time of day that the log gives an entry is as exact as this. */
+    public static final long TOLERANCE_NS = 100_000_000L;
+
+    /** What holds before the first record: cluster time is the time of day. */
+    public static final ClockRecord NONE = new ClockRecord(0, 0, 0, 0);
+
+    /** Writes a payload at offset 0. */
+    public static void encode(final MutableDirectBuffer payload, final long offsetNs, final long outageNs)
+    {
+        payload.putLong(0, offsetNs, LITTLE_ENDIAN);
+        payload.putLong(Long.BYTES, outageNs, LITTLE_ENDIAN);
+    }
+
+    /** The record in the present entry of a cursor; null if it has none. */
+    public static ClockRecord of(final EntryCursor entry)
+    {
+        final DirectBuffer buffer = entry.buffer();
+        return EntryType.NO_OP != entry.type() || entry.payloadLength() < LENGTH ? null : new ClockRecord(
+            entry.index(), entry.clusterTimeNs(), buffer.getLong(entry.payloadOffset(), LITTLE_ENDIAN),
+            buffer.getLong(entry.payloadOffset() + Long.BYTES, LITTLE_ENDIAN));
+    }
+
+    /** What is left of an offset after some time. */
+    public static long remainderOf(final long offsetNs, final long elapsedNs)
+    {
+        final long slewNs = Math.max(0, elapsedNs) / SLEW;
+        return offsetNs - Math.clamp(offsetNs, -slewNs, slewNs);
+    }
+
+    /** The time of day at a cluster time, unless a later record lies before that. */
+    public long timeOfDayNs(final long clusterTimeNs)
+    {
+        return clusterTimeNs + remainderOf(offsetNs, clusterTimeNs - timeNs);
+    }
+
+    /** Whether no member knew the time before this entry. */
+    public boolean isAfterOutage()
+    {
+        return 0 != outageNs;
+    }
+}
