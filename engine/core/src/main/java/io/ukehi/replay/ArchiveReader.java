@@ -179,7 +179,7 @@ public final class ArchiveReader
         }
     }
 
-    /** The line of the position's cluster; if a restore has given that up, the related one that goes on. */
+    /** The line of the position's cluster; if a restore has given that up, the one related line that goes on. */
     private Timeline timeline()
     {
         try (Timelines found = new Timelines(archive, Timelines.ONLY_GROUP, List.of()))
@@ -193,8 +193,10 @@ public final class ArchiveReader
             }
             final Timeline own =
                 all.stream().filter(line -> from.history() == line.identity()).findFirst().orElse(null);
-            final List<Timeline> meant = null != own && !own.isGivenUp() ? List.of(own) : all.stream()
-                .filter(line -> !line.isGivenUp() && (0 == from.history() || sharedIndex(own, line) >= 0)).toList();
+            // A cluster that has gone on beside its restored successor may be production, or a forgotten remnant.
+            final boolean hasGoneOn = null != own && !own.isGivenUp();
+            final List<Timeline> meant = all.stream().filter(line -> !line.isGivenUp() && (0 == from.history() ||
+                (hasGoneOn ? line.sharedIndex(from.history()) : sharedIndex(own, line)) >= 0)).toList();
             if (meant.isEmpty())
             {
                 throw new OtherHistoryException(from);

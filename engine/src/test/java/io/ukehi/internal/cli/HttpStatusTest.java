@@ -80,7 +80,7 @@ class HttpStatusTest
         {
             // If HTTP is slow, the command asks over UDP, and that answer has no certificate.
             Await.await(() -> Tool.run(0, "status", "-e", client.endpoints(), "--output", "json")
-                .contains(",\"certificateEnd\":\"" + end + "\",\"isCertificateRefused\":false}]"));
+                .contains(",\"certificateEnd\":\"" + end + "\",\"isCertificateRefused\":false,"));
             assertNull(node.failure());
         }
     }

@@ -18,6 +18,8 @@ public final class ArchiveLink
     public volatile long firstIndex;
     /** The time of day minus the cluster time, as this member sees it now. */
     public volatile long clockOffsetNs;
+    /** Whether the member knows a leader, so that its cluster runs. */
+    public volatile boolean hasLeader;
     /** Whether the member's disk is nearly full. */
     public volatile boolean isTight;
     /** A member with a nearly full disk waits for the archive to get this entry, so that it can purge its log. */

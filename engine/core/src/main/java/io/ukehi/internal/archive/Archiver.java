@@ -304,7 +304,7 @@ public final class Archiver implements AutoCloseable
         {
             publish(null == notes.parent() ? HistoryTree.firstNotesOf(history, parent) : List.of(Notes.nameOf(parent)));
         }
-        if (end.last() >= link.committedIndex && (isEnding || nowNs - nextSignOfLifeNs >= 0))
+        if (link.hasLeader && end.last() >= link.committedIndex && (isEnding || nowNs - nextSignOfLifeNs >= 0))
         {
             nextSignOfLifeNs = nowNs + SIGN_OF_LIFE_INTERVAL_NS;
             publish(HistoryTree.signsOfLife(history, notes, end.last()));
@@ -313,6 +313,9 @@ public final class Archiver implements AutoCloseable
 
     private boolean hasEndAsNewEntry()
     {
+        // The search moves the reader of the log, from which a draft would go on.
+        CloseHelper.close(draft);
+        draft = null;
         // Copies that were taken one after another get entries from each other which the original has archived.
         return !end.equals(firstEnd) && end.last() > member.startIndex && end.last() <= link.committedIndex &&
             log.seek(end.last()) && log.tail.crc() == end.crc();
@@ -494,8 +497,8 @@ public final class Archiver implements AutoCloseable
         if (file.last() > end.last())
         {
             // The records of the clocks before this snapshot are lost, so any of that time may have been an outage.
-            final long offsetNs = null != member.parent && file.last() <= member.parent.index() ?
-                member.parent.offsetNs() :
+            final boolean isInherited = null != member.parent && file.last() <= member.parent.index();
+            final long offsetNs = isInherited && 0 != member.parent.offsetNs() ? member.parent.offsetNs() :
                 Math.abs(link.clockOffsetNs) > ClockRecord.TOLERANCE_NS ? link.clockOffsetNs : 0;
             final long outageNs = ArchiveFile.ORIGIN.equals(end) ? file.timeNs() : end.timeNs();
             publish(List.of(Notes.nameOfGap(new ClockRecord(file.last(), file.timeNs(), offsetNs, outageNs))));

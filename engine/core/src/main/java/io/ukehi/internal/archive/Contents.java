@@ -66,6 +66,10 @@ public record Contents(History history, List<ArchiveFile> snapshots, List<Run> r
     public List<String> gaps()
     {
         final List<Span> spans = spans();
+        if (spans.isEmpty() && runs.isEmpty() && !notes.begins().isEmpty())
+        {
+            return List.of("all snapshots and entries of " + history.path() + " are missing");
+        }
         if (spans.isEmpty())
         {
             return runs.stream().limit(1)

@@ -122,7 +122,8 @@ public final class HistoryTree
         parts.add(own.parts().getLast());
         final boolean hasBranch = earlier.recordings().stream().anyMatch(any -> any.startIndex() <= parent.index());
         final boolean hasBegin = earlier.recordings().stream().anyMatch(any -> any.startIndex() <= ownIndex);
+        final long ownClocksAfter = hasBegin ? Math.min(parent.index(), earlier.lastIndex()) : 0;
         return new Timeline(own.name(), parts, recordings, own.lastIndex(), gaps, !hasBranch ? own.times() :
-            earlier.times().continuedBy(own.times(), hasBegin ? parent.index() : 0, parent.index()), false);
+            earlier.times().continuedBy(own.times(), ownClocksAfter, parent.index()), false);
     }
 }

@@ -103,7 +103,7 @@ public record Notes(List<String> names)
     }
 
     /** Whether this cluster was seen to run after another had begun. An idle one appends no entry to show that. */
-    boolean hasOutlived(final long identity)
+    public boolean hasOutlived(final long identity)
     {
         return names.contains(nameOfOutlived(identity));
     }

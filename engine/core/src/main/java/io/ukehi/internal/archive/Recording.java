@@ -170,11 +170,13 @@ public record Recording(List<Start> starts, Owner owner, long firstTimeNs, long 
         return index[0];
     }
 
-    /** The same entries up to one of them. A reader that looks ahead still gets the later ones. */
+    /** The same entries up to one of them. A reader that looks ahead still gets the later ones; it cannot grow. */
     Recording upTo(final long index, final long timeNs)
     {
         return new Recording(
-            starts.stream().filter(start -> start.index <= index).toList(), owner, firstTimeNs, index, timeNs);
+            starts.stream().filter(start -> start.index <= index).map(start ->
+                new Start(start.index, start.timeNs, start.name, start.backup, () -> start.entries.get()::next))
+                .toList(), owner, firstTimeNs, index, timeNs);
     }
 
     /** These entries up to the first state of another recording, which they must reach, and then all of that. */

@@ -2,6 +2,7 @@ package io.ukehi.internal.replica;
 
 import io.ukehi.internal.archive.ArchiveFile;
 import io.ukehi.internal.archive.ArchiveLink;
+import io.ukehi.internal.raft.RaftListener;
 import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.raft.Rehearsal;
 import io.ukehi.internal.snapshot.SnapshotHold;
@@ -90,6 +91,7 @@ final class ArchiveFeed
             end : null;
         link.firstIndex = log.firstIndex();
         link.clockOffsetNs = replica.raft().clockOffsetNs();
+        link.hasLeader = RaftListener.NO_LEADER != replica.raft().leaderId();
         link.isRehearsal = Rehearsal.is(replica.raft().clusterIdentity());
         link.identity = link.isRehearsal ? 0 : replica.raft().clusterIdentity();
         link.snapshot = replica.snapshots.store.newest();

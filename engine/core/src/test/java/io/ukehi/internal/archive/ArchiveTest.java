@@ -387,9 +387,14 @@ class ArchiveTest
         parent = new ParentFile.Parent(7, 4, 4, 0, 1);
         new Member(2, 1 << 20).append(4, 100).work(0);
         assertEquals(List.of(true, false), lines().stream().map(Timeline::isGivenUp).toList());
-        assertEquals(4, Range.find(lines(), null, Moment.LATEST).toIndex());
+        final Range range = Range.find(lines(), null, Moment.LATEST);
+        assertEquals(4, range.toIndex());
+        assertEquals(0, range.recording().startFor(0).entries().get().extend(), "the line stays before undone entries");
 
         IntStream.range(0, 6).forEach(second -> idle.work(0));
+        assertTrue(lines().getFirst().isGivenUp(), "one member without a quorum is no cluster");
+        idle.link.hasLeader = true;
+        idle.work(0);
         assertTrue(assertThrows(IllegalArgumentException.class, () -> Range.find(lines(), null, Moment.LATEST))
             .getMessage().contains("several clusters"));
     }
@@ -474,6 +479,11 @@ class ArchiveTest
 
         Files.delete(pathOf(0));
         assertEquals(1, contents().gaps().size());
+
+        Files.delete(Path.of(contents().history().pathOf(contents().snapshots().getFirst())));
+        Files.delete(pathOf(0));
+        Files.delete(pathOf(0));
+        assertTrue(contents().gaps().getFirst().startsWith("all snapshots and entries"));
     }
 
     @Test

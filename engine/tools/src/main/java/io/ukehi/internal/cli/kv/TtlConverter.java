@@ -12,7 +12,7 @@ import picocli.CommandLine.TypeConversionException;
 /** Reads a time to live, in nanoseconds. It needs a unit, because a plain number could mean seconds or milliseconds. */
 final class TtlConverter implements ITypeConverter<Long>
 {
-    private static final Pattern TIME = Pattern.compile("(\\d{1,18})\\s*(ms|s|m|h|d)");
+    private static final Pattern TIME = Pattern.compile("(\\d{1,18})\\s*(ms|s|m|h|d)(?:(?<=m)in)?");
     private static final Map<String, Long> UNITS = Map.of(
         "ms", 1_000_000L, "s", 1_000_000_000L, "m", 60_000_000_000L, "h", 3_600_000_000_000L, "d", 86_400_000_000_000L);
 

@@ -83,6 +83,10 @@ public final class ArchiveCommand implements Callable<Integer>
     {
         final Contents contents = history.contents();
         final List<String> problems = new ArrayList<>(contents.gaps());
+        if (problems.isEmpty() && line.recordings().isEmpty())
+        {
+            problems.add("covers nothing yet, because its first snapshot has not arrived");
+        }
         problems.addAll(isQuick ? List.of() : contents.damage());
         final StringBuilder text = new StringBuilder(history.path())
             .append(!problems.isEmpty() ? ": damaged, " : isQuick ? ": no gap, " : ": sound, ")
@@ -100,6 +104,9 @@ public final class ArchiveCommand implements Callable<Integer>
                 "lastIndex", span.lastIndex(), "lastTime", own.lastTime(span)));
         }
         text.append(line.isGivenUp() ? "\n  is given up: it has got no entry since a later history began" : "");
+        lines.stream().filter(other -> contents.notes().hasOutlived(other.identity()) && !line.isGivenUp())
+            .forEach(other -> text.append("\n  has still run after ").append(Output.hex(other.identity()))
+            .append(" began"));
         contents.leftovers().ifPresent(leftovers -> text.append("\n  ").append(leftovers));
         problems.forEach(problem -> text.append("\n  ").append(problem));
         int depth = 0;
