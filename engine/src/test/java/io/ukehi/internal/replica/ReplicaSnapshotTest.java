@@ -230,11 +230,20 @@ class ReplicaSnapshotTest
             settle();
             assertThrows(SnapshotException.class, records::read);
         }
+        // The pause between two attempts grows to a minute.
+        for (int i = 0; i < 12; i++)
+        {
+            nowNs += 60_000 * MS;
+            settle();
+        }
         assertEquals(index, replica.snapshotIndex(), "it stays while there is no room for another");
 
         disk.capacity(SimDisk.UNBOUNDED);
-        nowNs += 1000 * MS;
-        settle();
+        for (int i = 0; i < 3; i++)
+        {
+            nowNs += 1000 * MS;
+            settle();
+        }
         assertEquals(index + 1, replica.snapshotIndex());
         assertEquals(List.of(SnapshotException.class, StorageFullException.class),
             errors.stream().map(Object::getClass).toList());

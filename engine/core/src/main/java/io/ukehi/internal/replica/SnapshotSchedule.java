@@ -76,6 +76,8 @@ final class SnapshotSchedule
     private long failedNs;
     /** Room for the last snapshot, less the state's size then, if the disk was too full for it. */
     private long failedSurplus = Long.MIN_VALUE;
+    /** The free bytes of the disk then. */
+    private long failedFreeLength = Long.MAX_VALUE;
     private boolean isTimed;
     private long lastNs;
     private long lastBytes;
@@ -263,8 +265,10 @@ final class SnapshotSchedule
         }
         damagedSinceNs = Role.LEADER == raft.role() ? damagedSinceNs : nowNs;
         final boolean isStuck = nowNs - damagedSinceNs > COMMIT_TIMEOUTS * raft.longestTimeoutNs();
-        final boolean isDue = (index > store.newest().index() || isStuck) && nowNs - lastNs >= retryNs;
-        if (isDue && retryNs > 0 && !isRequested)
+        // Subscribers and the next start need the snapshot, so the pause ends as soon as somebody has made room.
+        final boolean hasNewRoom = freeLength - failedFreeLength > stateLength;
+        final boolean isDue = (index > store.newest().index() || isStuck) && (hasNewRoom || nowNs - lastNs >= retryNs);
+        if (isDue && retryNs > 0 && !isRequested && !hasNewRoom)
         {
             // An attempt has failed. Another leader may have a valid snapshot for those who wait.
             raft.transferLeadership();
@@ -312,6 +316,7 @@ final class SnapshotSchedule
         isUnfinished = false;
         hasFailed = false;
         failedSurplus = Long.MIN_VALUE;
+        failedFreeLength = Long.MAX_VALUE;
         retryNs = Math.clamp(2 * retryNs, MIN_RETRY_NS, MAX_RETRY_NS);
         lastNs = nowNs;
         lastBytes = appliedBytes;
@@ -331,5 +336,6 @@ final class SnapshotSchedule
     void onDiskFull(final long writtenLength)
     {
         failedSurplus = writtenLength - begunSize;
+        failedFreeLength = freeLength;
     }
 }
