@@ -243,10 +243,16 @@ final class ProcedureOperator
         }
         begin("changes the past after entry " + fromIndex, false);
         world.await(() -> world.members.stream().allMatch(member -> member.needsReplacement ||
-            member.isReady() && member.replica.snapshotIndex() >= member.accepted.to() && !member.mayDiffer),
+            member.isReady() && member.replica.snapshotIndex() >= member.accepted.to() && !isStillToStop(member)),
             "a snapshot follows an accepted difference");
         isAccepting = false;
         world.members.forEach(member -> member.accepted = EntryRange.NONE);
+    }
+
+    /** A member with another state stops at its next check, unless the leader's snapshot replaces that state first. */
+    private boolean isStillToStop(final ProcedureMember member)
+    {
+        return member.mayDiffer && member.replica.log().firstIndex() <= acceptedIndex + 1;
     }
 
     private void changeMembers()
