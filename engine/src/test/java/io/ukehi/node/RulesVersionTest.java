@@ -130,7 +130,12 @@ class RulesVersionTest
         cluster.stop(id);
         programs[id] = version;
         cluster.start(id);
-        cluster.awaitLeader();
+        // Members that have just started may follow a leader that does not hear them yet, and that then steps down.
+        Await.await(() ->
+        {
+            final UkehiNode leader = cluster.awaitLeader();
+            return leader.counter(NodeCounters.Kind.COMMIT_INDEX) == leader.counter(NodeCounters.Kind.LAST_INDEX);
+        });
     }
 
     @Tag("long")
