@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -188,12 +189,24 @@ burstRate = 0.1 * random.nextDouble() * random.nextDouble();
             return leader > 0 && propose(leader, command);
         }
 
-        /** Without faults a leader stays. */
+        /** Without faults a leader stays. It begins a new term only if a record of the clocks takes its last token. */
         private void checkStability()
         {
-            final long term = cluster.node(cluster.leader()).raft().term();
+            final int leader = cluster.leader();
+            final SimulatedNode node = cluster.node(leader);
+            long term = node.raft().term();
             cluster.runFor(3 * settings.electionTimeoutMaxNs);
-            assertEquals(term, cluster.node(cluster.leader()).raft().term(), "no election without a cause");
+            while (entryCountOf(node.log(), term) == settings.maxSequence)
+            {
+                term++;
+            }
+            assertEquals(leader, cluster.leader(), "the leader stays");
+            assertEquals(term, node.raft().term(), "no election without a cause");
+        }
+
+        private static long entryCountOf(final InMemoryLog log, final long term)
+        {
+            return LongStream.rangeClosed(log.firstIndex(), log.lastIndex()).filter(i -> term == log.termAt(i)).count();
         }
 
         /** Each accepted entry is committed at its index, or an entry of another term has replaced it. */
