@@ -4,7 +4,6 @@ import io.ukehi.internal.checksum.Crc32c;
 import io.ukehi.internal.log.LogCursor;
 import io.ukehi.internal.log.ParentFile;
 import io.ukehi.internal.os.FileErrors;
-import io.ukehi.internal.raft.ClockRecord;
 import io.ukehi.internal.segment.LogTail;
 import io.ukehi.internal.segment.SegmentHeader;
 import io.ukehi.internal.snapshot.BackupSource;
@@ -43,7 +42,6 @@ public final class Archiver implements AutoCloseable
     /** Members act at different times, so that one of them sees the other's file. */
     private static final long STAGGER_NS = TimeUnit.MILLISECONDS.toNanos(300);
     private static final int STAGGER_STEPS = 5;
-    private static final long SIGN_OF_LIFE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
     /** Long enough for another member to take over. */
     private static final long GAP_WAIT_NS = TimeUnit.SECONDS.toNanos(15);
 
@@ -77,7 +75,6 @@ public final class Archiver implements AutoCloseable
     private final ErrorHandler errors;
     private final LogFiles log;
     private final Pruning pruning;
-    private final Admission admission;
     private final LogCursor run = new LogCursor();
     /** A snapshot that does not fit would otherwise fill the archive again each second. */
     private final Pause snapshotPause = new Pause();
@@ -86,11 +83,9 @@ public final class Archiver implements AutoCloseable
 
     private long identity;
     private History history;
+    private NoteKeeper notes;
     /** Null before the first look at the history. */
     private ArchiveFile end;
-    /** The end at that first look. */
-    private ArchiveFile firstEnd;
-    private long nextSignOfLifeNs;
     private ArchiveFile newestSnapshot;
     /** Bytes of entries that this member has published since that snapshot. */
     private long logLength;
@@ -108,8 +103,6 @@ public final class Archiver implements AutoCloseable
     /** Whether the member lacks the entry after the end. */
     private boolean isCutOff;
     private boolean isEnding;
-    private boolean hasDeletedDrafts;
-
     public Archiver(
         final Member member,
         final ArchiveDirectory directory,
@@ -124,7 +117,6 @@ public final class Archiver implements AutoCloseable
         this.errors = errors;
         log = new LogFiles(member.log);
         pruning = new Pruning(policy);
-        admission = new Admission(member);
         staggerNs = member.id % STAGGER_STEPS * STAGGER_NS;
     }
 
@@ -184,12 +176,12 @@ public final class Archiver implements AutoCloseable
         {
             look(nowNs);
         }
-        if (admission.isRefused())
+        if (notes.isRefused())
         {
             // A member that has moved says nothing while the others archive, because their next file admits it.
             if (end.equals(link.contradicted) || link.lagNs >= TAKE_OVER_LAG_NS || isEnding && end.last() < toIndex)
             {
-                throw admission.refusal(history);
+                throw notes.refusal();
             }
             return 0;
         }
@@ -220,22 +212,11 @@ public final class Archiver implements AutoCloseable
     {
         close();
         history = History.of(directory, Archive.parentOf(member.groupId, member.groupCount), newIdentity);
+        notes = new NoteKeeper(member, history, newIdentity, link);
         end = null;
-        firstEnd = null;
         directory.create(history.name());
-        hasDeletedDrafts = false;
         pruning.planAgain();
         identity = newIdentity;
-    }
-
-    private String draftPrefix()
-    {
-        return "draft-" + member.id + "-";
-    }
-
-    private String draftName(final String kind)
-    {
-        return history.nameOf(draftPrefix() + Long.toHexString(member.runId) + "-" + kind);
     }
 
     /** Follows the files of other members. It passes no hole that this member can fill. */
@@ -255,7 +236,7 @@ public final class Archiver implements AutoCloseable
         {
             pruning.planAgain();
             final ArchiveFile found = history.endFor(names, link.firstIndex);
-            if (null != end && found.last() < end.last() && !admission.isRefused())
+            if (null != end && found.last() < end.last() && !notes.isRefused())
             {
                 errors.onError(new ArchiveException(history.pathOf(end) + " has vanished, so member " + member.id +
                     " archives the entries after " + found.last() + " again, as far as it has them. A job that " +
@@ -268,47 +249,8 @@ public final class Archiver implements AutoCloseable
             files.sort(ArchiveFile.BY_FIRST);
             files.forEach(file -> follow(file, nowNs));
         }
-        enter(new Notes(names), nowNs);
+        notes.enter(new Notes(names), end, this::hasEndAsNewEntry, isEnding, nowNs);
         isResting = false;
-    }
-
-    /** Leaves the notes that a history must have before this member's files, unless the member is a copy. */
-    private void enter(final Notes listed, final long nowNs) throws IOException
-    {
-        Notes notes = listed;
-        if (null == firstEnd)
-        {
-            publish(ArchiveFile.ORIGIN.equals(end) ? List.of() : admission.notesForOriginal(listed));
-            notes = new Notes(history.list());
-            firstEnd = end;
-            nextSignOfLifeNs = nowNs;
-        }
-        final String writer = admission.missingNote(notes, this::hasEndAsNewEntry);
-        if (admission.isRefused())
-        {
-            return;
-        }
-        if (!hasDeletedDrafts)
-        {
-            delete(notes.names().stream().filter(name -> name.startsWith(draftPrefix())).toList());
-            hasDeletedDrafts = true;
-        }
-        if (null != writer)
-        {
-            publish(List.of(writer));
-            delete(notes.writersOf(member.logId));
-        }
-        final ParentFile.Parent parent = member.parent;
-        if (null != parent && identity != parent.identity() &&
-            (null == notes.parent() || notes.branchIndex() < parent.index()))
-        {
-            publish(null == notes.parent() ? HistoryTree.firstNotesOf(history, parent) : List.of(Notes.nameOf(parent)));
-        }
-        if (link.hasLeader && end.last() >= link.committedIndex && (isEnding || nowNs - nextSignOfLifeNs >= 0))
-        {
-            nextSignOfLifeNs = nowNs + SIGN_OF_LIFE_INTERVAL_NS;
-            publish(HistoryTree.signsOfLife(history, notes, end.last()));
-        }
     }
 
     private boolean hasEndAsNewEntry()
@@ -316,28 +258,8 @@ public final class Archiver implements AutoCloseable
         // The search moves the reader of the log, from which a draft would go on.
         CloseHelper.close(draft);
         draft = null;
-        // Copies that were taken one after another get entries from each other which the original has archived.
-        return !end.equals(firstEnd) && end.last() > member.startIndex && end.last() <= link.committedIndex &&
-            log.seek(end.last()) && log.tail.crc() == end.crc();
-    }
-
-    private void publish(final List<String> notes) throws IOException
-    {
-        for (final String note : notes)
-        {
-            try (ArchiveDirectory.Draft empty = directory.draft(draftName("note")))
-            {
-                empty.publish(history.nameOf(note));
-            }
-        }
-    }
-
-    private void delete(final List<String> names) throws IOException
-    {
-        for (final String name : names)
-        {
-            directory.delete(history.nameOf(name));
-        }
+        return end.last() > member.startIndex && end.last() <= link.committedIndex && log.seek(end.last()) &&
+            log.tail.crc() == end.crc();
     }
 
     private void onSnapshot(final ArchiveFile newest)
@@ -358,7 +280,7 @@ public final class Archiver implements AutoCloseable
             moveTo(file, nowNs);
             standingBySinceNs = isStandingBy ? standingBySinceNs : nowNs;
             isStandingBy = true;
-            link.problem = admission.isRefused() ? link.problem : null;
+            link.problem = notes.isRefused() ? link.problem : null;
         }
     }
 
@@ -417,8 +339,7 @@ public final class Archiver implements AutoCloseable
         SegmentHeader.put(new Crc32c(), header, member.groupId, member.clusterId, before, draftLength);
         draft.write(0, header.byteBuffer().clear());
         final ArchiveFile file = ArchiveFile.of(before.index() + 1, log.tail);
-        publish(clocks.found.stream().map(Notes::nameOf).toList());
-        publish(ArchiveFile.ORIGIN.equals(end) ? List.of(Notes.nameOfBegin(0)) : List.of());
+        notes.beforeEntries(end, clocks.found);
         draft.publish(history.nameOf(file));
         logLength += draftLength;
         moveTo(file, nowNs);
@@ -458,7 +379,7 @@ public final class Archiver implements AutoCloseable
         }
         before.set(log.tail);
         clocks = new ClockFinder(before.clusterTimeNs());
-        draft = directory.draft(draftName("entries"));
+        draft = directory.draft(notes.draftName("entries"));
         draftLength = SegmentHeader.LENGTH;
 
         return true;
@@ -496,13 +417,7 @@ public final class Archiver implements AutoCloseable
         }
         if (file.last() > end.last())
         {
-            // The records of the clocks before this snapshot are lost, so any of that time may have been an outage.
-            final boolean isInherited = null != member.parent && file.last() <= member.parent.index();
-            final long offsetNs = isInherited && 0 != member.parent.offsetNs() ? member.parent.offsetNs() :
-                Math.abs(link.clockOffsetNs) > ClockRecord.TOLERANCE_NS ? link.clockOffsetNs : 0;
-            final long outageNs = ArchiveFile.ORIGIN.equals(end) ? file.timeNs() : end.timeNs();
-            publish(List.of(Notes.nameOfGap(new ClockRecord(file.last(), file.timeNs(), offsetNs, outageNs))));
-            publish(ArchiveFile.ORIGIN.equals(end) ? List.of(Notes.nameOfBegin(file.last())) : List.of());
+            notes.beforeGap(end, file);
         }
         copy.publish(history);
         snapshotPause.onSuccess();
@@ -524,7 +439,8 @@ public final class Archiver implements AutoCloseable
         {
             if (null == copy)
             {
-                copy = new SnapshotCopy(new BackupSource(member.snapshots, hold), directory, draftName("snapshot"));
+                copy = new SnapshotCopy(
+                    new BackupSource(member.snapshots, hold), directory, notes.draftName("snapshot"));
             }
             return !isEnding && 0 == copy.doWork();
         }
