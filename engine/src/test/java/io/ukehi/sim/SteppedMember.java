@@ -180,7 +180,7 @@ abstract class SteppedMember implements RunningMember, ReplicaListener, PeerLink
     {
         link = new ArchiveLink();
         archiver = new Archiver(
-            start.forArchive(config, 1, disk, files()), archive, policy, link, errors);
+            start.forArchive(config, "", 1, disk, files()), archive, policy, link, errors);
         replica.archive(link, policy.backlogLength());
     }
 

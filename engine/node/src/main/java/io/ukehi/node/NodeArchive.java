@@ -7,6 +7,7 @@ import io.ukehi.internal.archive.Archiver;
 import io.ukehi.internal.archive.FileArchive;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.http.Metrics;
+import io.ukehi.internal.os.Platform;
 import io.ukehi.internal.replica.MemberStart;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.report.ErrorLog;
@@ -44,8 +45,8 @@ final class NodeArchive implements AutoCloseable
     /** Connects the archive to a replica that has not started yet. */
     void feedFrom(final Replica replica, final MemberStart start, final RaftConfig config)
     {
-        member = start.forArchive(config, context.groups(), new ReadOnlyStorage(Path.of(context.dataDirectoryName())),
-            NodeBackup.snapshotFiles(context));
+        member = start.forArchive(config, Platform.kubernetesNamespace(), context.groups(),
+            new ReadOnlyStorage(Path.of(context.dataDirectoryName())), NodeBackup.snapshotFiles(context));
         replica.archive(link, context.archiveBacklog());
     }
 

@@ -23,6 +23,7 @@ public final class Platform
     public static final boolean CAN_FSYNC_DIRECTORIES = !NAME.startsWith("Windows");
 
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
+    private static final Path NAMESPACE = Path.of("/var/run/secrets/kubernetes.io/serviceaccount/namespace");
     private static final Set<String> COPY_ON_WRITE = Set.of("btrfs", "zfs", "bcachefs");
 
     private Platform()
@@ -67,6 +68,19 @@ public final class Platform
         {
             // Not Linux, or hidden: then every start counts as one after a machine crash, which is the safe side.
             return 0;
+        }
+    }
+
+    /** The Kubernetes namespace of this process; empty outside a pod, and in a pod without a service account token. */
+    public static String kubernetesNamespace()
+    {
+        try
+        {
+            return Files.readString(NAMESPACE).trim();
+        }
+        catch (final IOException ignore)
+        {
+            return "";
         }
     }
 

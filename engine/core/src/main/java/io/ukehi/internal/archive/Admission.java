@@ -8,14 +8,15 @@ import java.util.function.BooleanSupplier;
  * Keeps a copy of a member from continuing the history of its original. Both have the cluster's identity, so a copy
  * that somebody starts for a test would otherwise put the test's commands into the archive of production.
  * <p>
- * Each member leaves a note with the id of its log and its <b>place</b>, a number for its files and its address. A
- * member that finds its log at another place is a copy, or has moved. It writes only when one of these has happened:
+ * Each member leaves a note with the id of its log and its <b>place</b>, a number for its files, its address and
+ * its Kubernetes namespace. A member that finds its log at another place is a copy, or has moved. It writes only when
+ * one of these has happened:
  * <ul>
  *   <li>Another member has archived an entry that this one has got since its start. So both are in one cluster.</li>
  *   <li>An operator has deleted the note.</li>
  * </ul>
- * Two things escape this: an image of a disk or volume that runs at the same address, and a new member that joins a
- * cluster of copies. Their entries do not continue those of the original, which then reports that.
+ * Two things escape this: an image of a disk that runs at the same address in the same namespace, and a new member that
+ * joins a cluster of copies. Their entries do not continue those of the original, which then reports that.
  */
 final class Admission
 {
@@ -63,8 +64,9 @@ final class Admission
 
     IOException refusal(final History history)
     {
-        return new IOException("this history belongs to the same member with other files or at another address, so " +
-            "this member is a copy or has moved. Give a copy another ukehi.archive.dir, or none. If the original " +
-            "will never run again, delete " + history.directory().pathOf(history.nameOf(original)));
+        return new IOException("this history belongs to the same member with other files, at another address or in " +
+            "another namespace, so this member is a copy or has moved. Give a copy another ukehi.archive.dir, or " +
+            "none. If the original will never run again, delete " +
+            history.directory().pathOf(history.nameOf(original)));
     }
 }

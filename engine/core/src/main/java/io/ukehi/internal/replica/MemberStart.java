@@ -199,16 +199,21 @@ public final class MemberStart implements AutoCloseable
     /**
      * Describes this member to its archiver. To be called before the member changes its log.
      *
-     * @param config as {@link #recover} has completed it, with the member's run id and address.
-     * @param log    reads the files of the log on the archiver's thread.
+     * @param config    as {@link #recover} has completed it, with the member's run id and address.
+     * @param namespace in which that address counts, or empty. Pods in two namespaces can have the same address.
+     * @param log       reads the files of the log on the archiver's thread.
      */
     public Archiver.Member forArchive(
-        final RaftConfig config, final int groupCount, final Storage log, final BackupSource.Files files)
+        final RaftConfig config,
+        final String namespace,
+        final int groupCount,
+        final Storage log,
+        final BackupSource.Files files)
     {
+        final Archiver.Place place = new Archiver.Place(origin, formerOrigin, config.address + namespace);
         return new Archiver.Member(
             snapshotConfig.clusterId(), snapshotConfig.groupId(), groupCount, memberId, config.runId, log, files,
-            directory.logId(), new Archiver.Place(origin, formerOrigin, config.address), log().lastIndex(),
-            ParentFile.read(storage));
+            directory.logId(), place, log().lastIndex(), ParentFile.read(storage));
     }
 
     public MemberDirectory directory()
