@@ -81,9 +81,11 @@ public record Archive(Path path, SortedMap<Integer, List<History>> groups, int g
         throws IOException
     {
         final List<String> names = Objects.requireNonNullElse(directory.list(name), List.of());
-        // A restored cluster names its parent long before it has copied a large snapshot.
-        if (!History.hoursIn(names).isEmpty() || !History.snapshotsIn(names).isEmpty() ||
-            null != new Notes(names).parent())
+        // A restored cluster names its parent long before it has copied a large snapshot. A history of which only the
+        // notes are left must be found too, so that its files are missed.
+        final Notes notes = new Notes(names);
+        if (!History.hoursIn(names).isEmpty() || !History.snapshotsIn(names).isEmpty() || null != notes.parent() ||
+            !notes.begins().isEmpty())
         {
             histories.add(name);
             return;

@@ -106,7 +106,9 @@ public final class HistoryTree
         {
             if (null != last)
             {
-                recordings.add(last.lastIndex() <= parent.index() ? last : last.upTo(parent.index(), parent.timeNs()));
+                // The recording must not grow, because the old members may still archive undone entries.
+                recordings.add(last.lastIndex() <= parent.index() ?
+                    last.upTo(last.lastIndex(), last.lastTimeNs()) : last.upTo(parent.index(), parent.timeNs()));
             }
             if (null != last && !own.recordings().isEmpty())
             {

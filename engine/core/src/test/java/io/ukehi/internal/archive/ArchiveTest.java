@@ -34,6 +34,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
+import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -467,6 +468,29 @@ class ArchiveTest
         assertEquals(1, errors.size());
         assertTrue(errors.getFirst().contains("has vanished, so member 1 archives the entries after 6 again"));
         assertEquals(checksumsOf(member.log), checksums());
+    }
+
+    @Test
+    void shouldMissAHistoryOfWhichOnlyTheNotesAreLeft() throws IOException
+    {
+        threeFiles();
+        final Path hour = pathOf(0).getParent();
+        IoUtil.delete(hour.toFile(), false);
+
+        assertTrue(contents().gaps().getFirst().startsWith("all snapshots and entries"));
+    }
+
+    @Test
+    void shouldKeepALineBeforeEntriesThatItsParentArchivesAfterTheRestore() throws IOException
+    {
+        final Member old = threeFiles();
+        identity = 8;
+        parent = new ParentFile.Parent(7, 9, 9, 0, 1);
+        new Member(2, 1 << 20).append(9, 100).work(0);
+        final Entries entries = Range.find(lines(), null, Moment.LATEST).recording().startFor(0).entries().get();
+        old.append(3, 100).work(6);
+
+        assertEquals(0, entries.extend());
     }
 
     @Test
