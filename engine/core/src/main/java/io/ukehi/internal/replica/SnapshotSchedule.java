@@ -76,7 +76,7 @@ final class SnapshotSchedule
     private long failedNs;
     /** Room for the last snapshot, less the state's size then, if the disk was too full for it. */
     private long failedSurplus = Long.MIN_VALUE;
-    /** The free bytes of the disk then. */
+    /** The room that this snapshot had, and that is free again when its files are deleted. */
     private long failedFreeLength = Long.MAX_VALUE;
     private boolean isTimed;
     private long lastNs;
@@ -266,7 +266,7 @@ final class SnapshotSchedule
         damagedSinceNs = Role.LEADER == raft.role() ? damagedSinceNs : nowNs;
         final boolean isStuck = nowNs - damagedSinceNs > COMMIT_TIMEOUTS * raft.longestTimeoutNs();
         // Subscribers and the next start need the snapshot, so the pause ends as soon as somebody has made room.
-        final boolean hasNewRoom = freeLength - failedFreeLength > stateLength;
+        final boolean hasNewRoom = hasNewRoom();
         final boolean isDue = (index > store.newest().index() || isStuck) && (hasNewRoom || nowNs - lastNs >= retryNs);
         if (isDue && retryNs > 0 && !isRequested && !hasNewRoom)
         {
@@ -275,6 +275,12 @@ final class SnapshotSchedule
         }
         isRequested |= isDue;
         return isDue;
+    }
+
+    /** Whether the disk has gained room for a snapshot since the last one has filled it. */
+    boolean hasNewRoom()
+    {
+        return freeLength - failedFreeLength > stateLength;
     }
 
     /** How much log the next snapshot by entries waits for, if the log goes on as it has since the last one. */
@@ -336,6 +342,6 @@ final class SnapshotSchedule
     void onDiskFull(final long writtenLength)
     {
         failedSurplus = writtenLength - begunSize;
-        failedFreeLength = freeLength;
+        failedFreeLength = Math.max(freeLength, writtenLength);
     }
 }

@@ -321,4 +321,19 @@ class SnapshotScheduleTest
         assertFalse(schedule.isDue(700, 0, 10, null, 0));
         assertTrue(schedule.isDue(700, 0, 10, null, SnapshotPolicy.MIN_LOG_WAIT_NS));
     }
+
+    @Test
+    void shouldNotTakeTheFilesOfAFailedSnapshotForNewRoom()
+    {
+        final SnapshotSchedule schedule = byBytes(100_000).schedule;
+        schedule.stateLength = 100_000;
+        schedule.onBegun(0, 0);
+        schedule.freeLength = 0;
+        schedule.onDiskFull(200_000);
+
+        schedule.freeLength = 200_000;
+        assertFalse(schedule.hasNewRoom());
+        schedule.freeLength = 301_000;
+        assertTrue(schedule.hasNewRoom());
+    }
 }
