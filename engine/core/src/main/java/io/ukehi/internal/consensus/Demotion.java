@@ -16,9 +16,11 @@ final class Demotion
     private final Replicators replicators;
     private final Reconfiguration plan;
     private long nextNs;
-    /** Whether a change that this class has begun may be in flight, and since when. */
-    private boolean hasBegun;
+    /** The member whose promotion this class has begun and may be in flight, or 0; and since when. */
+    private int promotedId;
     private long begunNs;
+    /** No promotion begins before this time. */
+    private long nextPromotionNs;
 
     Demotion(final RaftState state, final Replicators replicators, final Reconfiguration plan)
     {
@@ -30,7 +32,8 @@ final class Demotion
     /** A term of leadership begins. No member has been silent to this leader yet. */
     void begin()
     {
-        hasBegun = false;
+        promotedId = 0;
+        nextPromotionNs = state.nowNs();
         nextNs = state.nowNs() + state.config.electionTimeoutMaxNs;
     }
 
@@ -46,39 +49,43 @@ final class Demotion
         {
             return;
         }
-        if (hasBegun)
+        if (0 != promotedId && current.isDemoted(promotedId))
         {
             // A member that cannot pass its check would otherwise leave an operator no time for any change.
-            hasBegun = false;
-            nextNs = state.nowNs() + (state.nowNs() - begunNs - state.config.electionTimeoutMaxNs);
-            return;
+            nextPromotionNs = state.nowNs() + (state.nowNs() - begunNs);
         }
-        final Configuration target = target(current);
-        if (null != target)
+        promotedId = 0;
+        if (state.nowNs() - nextPromotionNs < 0 || !promoteOne(current))
         {
-            hasBegun = plan.begin(target) >= 0;
-            begunNs = state.nowNs();
+            demoteOne(current);
         }
     }
 
-    /** The next configuration; null if there is nothing to change. Members that have returned come first. */
-    private Configuration target(final Configuration current)
+    /** Returns whether a demoted member has returned. */
+    private boolean promoteOne(final Configuration current)
     {
         for (final int id : current.learners())
         {
             if (current.isDemoted(id) && isBack(id) && current.voters().length < Configuration.MAX_VOTERS)
             {
-                return current.plusVoter(id, current.endpoint(id));
+                promotedId = plan.begin(current.plusVoter(id, current.endpoint(id))) >= 0 ? id : 0;
+                begunNs = state.nowNs();
+                return true;
             }
         }
+        return false;
+    }
+
+    private void demoteOne(final Configuration current)
+    {
         for (final int id : current.voters())
         {
             if (id != state.nodeId && silentNs(id) > state.config.demotionTimeoutNs && isBearable(current))
             {
-                return current.demoted(id);
+                plan.begin(current.demoted(id));
+                return;
             }
         }
-        return null;
     }
 
     private long silentNs(final int id)

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.raft.NewcomerCheck;
 import io.ukehi.internal.raft.PeerMessage;
 import org.junit.jupiter.api.Test;
 
@@ -131,6 +132,40 @@ class PreferenceTest
         passWithAnswers(4 * TIMEOUT_MAX_NS);
         assertEquals("[1, 2, 3]", configuration().toString());
         assertFalse(configuration().isDemoted(3));
+    }
+
+    @Test
+    void shouldLetASilentVoterLearnAtOnceAfterALongPromotion()
+    {
+        final boolean[] hasPassed = {false};
+        solo.config.demotionTimeoutNs = 4 * TIMEOUT_MAX_NS;
+        solo.config.minVoters = 2;
+        solo.start().lead();
+        solo.raft.newcomers(new NewcomerCheck()
+        {
+            private long progress;
+
+            @Override
+            public boolean hasPassed(final int memberId, final long index, final boolean isCatchingUp)
+            {
+                return hasPassed[0];
+            }
+
+            @Override
+            public long progressOf(final int memberId)
+            {
+                return progress++;
+            }
+        });
+        passWithAnswers(7 * TIMEOUT_MAX_NS, 2);
+        passWithAnswers(40 * TIMEOUT_MAX_NS);
+        assertTrue(configuration().isDemoted(3) && solo.raft.isReconfiguring());
+        hasPassed[0] = true;
+        passWithAnswers(2 * TIMEOUT_MAX_NS);
+        assertEquals("[1, 2, 3]", configuration().toString());
+
+        passWithAnswers(8 * TIMEOUT_MAX_NS, 3);
+        assertTrue(configuration().isDemoted(2));
     }
 
     @Test
