@@ -98,6 +98,22 @@ class NewcomersTest extends ThreeMembers
     }
 
     @Test
+    void shouldNotTakeTheWordOfTheLeaderWhileAVoterIsOnlyLate()
+    {
+        beginWithLearner(Build::new);
+        two.losesReports = true;
+        send("pay");
+        three.start(new Build());
+        change(one.replica.raft().configuration().plusVoter(3, "member:3"));
+        assertFalse(one.replica.raft().configuration().isVoter(3));
+
+        two.losesReports = false;
+        run(10_000);
+        assertFalse(one.replica.raft().isReconfiguring());
+        assertTrue(one.replica.raft().configuration().isVoter(3) || promote(new Build()));
+    }
+
+    @Test
     void shouldPromoteAMemberWhenChecksAreOff()
     {
         all.forEach(member -> member.intervalNs = 0);

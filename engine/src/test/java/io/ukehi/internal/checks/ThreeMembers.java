@@ -4,6 +4,8 @@ import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.entry.CommandEntryDecoder;
+import io.ukehi.codecs.peer.CheckReportDecoder;
+import io.ukehi.codecs.peer.MessageHeaderDecoder;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.SegmentedLog;
@@ -78,6 +80,8 @@ abstract class ThreeMembers
         ReconfigurationOutcome lastOutcome;
         /** Whether all messages to the member are lost. */
         boolean isDeaf;
+        /** Whether the member's reports about its state are lost, as if it had not applied its log yet. */
+        boolean losesReports;
         /** The member gets its messages only at multiples of this time. */
         long deliveryNs = MS;
         SnapshotStore store;
@@ -217,7 +221,9 @@ abstract class ThreeMembers
                 body.getBytes(bodyOffset, message, headerLength, bodyLength);
             }
             final Member to = all.get(Math.abs(toId) - 1);
-            return null == to.replica || to.isDeaf || to.inbox.add(message);
+            final boolean isLost = losesReports && CheckReportDecoder.TEMPLATE_ID ==
+                new MessageHeaderDecoder().wrap(new UnsafeBuffer(message), 0).templateId();
+            return null == to.replica || to.isDeaf || isLost || to.inbox.add(message);
         }
 
         @Override

@@ -80,7 +80,7 @@ public final class Checks implements EntryWatcher
         comparison = new Comparison(memberId, raft, policy, digester, trail, reports.own.digests, listener);
         failures = new Failures(memberId, raft, log, applier, policy, reports, comparison, listener);
         recorder = new Recorder(raft, policy, reports, digester, applier.failedCalls());
-        newcomers = new Newcomers(raft, log, reports, recorder, digester);
+        newcomers = new Newcomers(raft, log, reports, recorder, digester, comparison);
         applier.failedCalls().follow(raft.findings(), policy.skipped());
         applier.watchBy(this);
         raft.checkMessages(this::onMessage);

@@ -28,6 +28,7 @@ final class Newcomers implements NewcomerCheck
     private final Reports reports;
     private final Recorder recorder;
     private final Digester digester;
+    private final Comparison comparison;
     /** The index that the present change asks about, and the results after it, the newest last. */
     private long askedIndex;
     private final ArrayDeque<Digests> results = new ArrayDeque<>();
@@ -36,8 +37,14 @@ final class Newcomers implements NewcomerCheck
     private int doublings;
 
     Newcomers(
-        final Raft raft, final RaftLog log, final Reports reports, final Recorder recorder, final Digester digester)
+        final Raft raft,
+        final RaftLog log,
+        final Reports reports,
+        final Recorder recorder,
+        final Digester digester,
+        final Comparison comparison)
     {
+        this.comparison = comparison;
         this.raft = raft;
         this.log = log;
         this.reports = reports;
@@ -75,10 +82,23 @@ final class Newcomers implements NewcomerCheck
                 return true;
             }
         }
-        final boolean isDisputed =
+        final boolean isOverdue =
             results.isEmpty() && nowNs - firstAskedNs >= RESULT_TIMEOUTS * raft.longestTimeoutNs() + costNs();
-        return isDisputed && (isEqual(report.digests, reports.own.digests) ||
+        return isOverdue && doVotersDisagree() && (isEqual(report.digests, reports.own.digests) ||
             null != report.failure && report.failure.equals(reports.own.failure));
+    }
+
+    /** A result is also overdue if a voter only applies late. Then the leader's build may be the wrong one. */
+    private boolean doVotersDisagree()
+    {
+        for (final int id : raft.configuration().voters())
+        {
+            if (null != reports.of(id).failure)
+            {
+                return true;
+            }
+        }
+        return comparison.isDisputed(nowNs);
     }
 
     private void ask()
