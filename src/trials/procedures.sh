@@ -72,7 +72,6 @@ newcomer()
     settings[$1]="UKEHI_MEMBERS=$(members "$1") UKEHI_JOINING=true ${2:-}"
     run "$1"
 }
-identity() { status "${ids[0]}" | field clusterIdentity; }
 
 # Whether members are ready, and have the same digest at the same index: agree ID...
 agree()
@@ -202,11 +201,11 @@ final_check()
 
     # The archive comes before the backup, because only this history has the procedure's entries.
     step='after a restore from the archive'
-    local history=$(identity)
     must backup final.backup
     cp acknowledged backed-up
     retire
-    restore_at_once archive --to latest --cluster "$history"
+    must archive archive
+    restore_at_once archive --to latest
     check_state
 
     step='after a restore from a backup'
@@ -354,8 +353,14 @@ procedure_recover-doubtful()
     done
     run 1 2
     await 30 agree 1 2 || give_up "the recovered members do not go on: $(ukehi status 2>&1)"
+    # backup.md, "Copies and moved members". All members that run have moved, so none can admit another.
+    customer pay
+    await 30 grep -q 'is a copy or has moved' 1.log || give_up "member 1 does not notice that it has moved"
+    rm "$(grep -oE '[^ ]+\.writer' 1.log | tail -n 1)"
+    for id in 1 2; do await 30 is_archived "$id" || give_up "member $id does not archive again: $(status "$id")"; done
     replace 3
 }
+is_archived() { [ "$(status "$1" | field archivedIndex)" = "$(status "$1" | field appliedIndex)" ]; }
 
 # membership.md, "When the majority is gone for good".
 procedure_recover-alone()

@@ -73,6 +73,10 @@ final class Checker
         final long unknown = countOps(lines, "unknown");
         findings.check(100 * unknown <= MOST_UNKNOWN_PERCENT * (long)model.ops.size(), "too many unknown outcomes",
             unknown + " of " + model.ops.size());
+        for (final Calls.Read kind : Calls.Read.values())
+        {
+            findings.check(lines.all("read").stream().anyMatch(it -> kind.name().equals(it.word(1))), "no read", kind);
+        }
     }
 
     private void checkReplies()

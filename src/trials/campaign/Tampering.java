@@ -29,6 +29,7 @@ record Tampering(Lines lines, Model model, int kills)
             notices("a false denial", "applied after a no", "never", it -> it.add(done)) &
             notices("a doubled message", "messages", "message", it -> it.add(it.getFirst())) &
             notices("a lost reply", "left open", "done", it -> it.remove(done)) &
+            notices("reads that all fail", "no read", "read", it -> it.removeIf(any -> "LEASE".equals(any.word(1)))) &
             notices("a lost process", "journal of a process lost", "start", List::removeFirst) &
             notices("clients that give up", "too many unknown outcomes", "unknown", it -> it.addAll(lines.all("op")));
     }

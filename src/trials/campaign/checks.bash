@@ -52,12 +52,17 @@ are_equal()
     [[ $states != *$'\n'* && $states != null* ]]
 }
 
+has_archive() { http "$1" /status | jq -e '.archiveProblem == null and .archivedIndex > 0' > /dev/null; }
+
 # Stops the members. They must have one state, and the archive must lead to it from its first entry.
 check_states()
 {
     local states id index digest replayed
     await 30 are_equal || { bad "the members end with these indexes and digests:" $states; return; }
     read -r index digest <<< "$states"
+    # One writer is enough for the replay, so each member must show that it could be the one.
+    for id in $ids; do await 30 has_archive "$id" || bad "member $id cannot archive: $(http "$id" /status)"; done
+    ! grep -l 'is a copy or has moved' "$OUT"/member*.log > copies.txt || bad "these call themselves copies: $(< copies.txt)"
     : > over
     for id in $ids; do (lock "$id"; end "$id" TERM); done
     ukehi archive archive > "$OUT/archive.txt" 2>&1 || bad "ukehi archive: $(tail -n 3 "$OUT/archive.txt")"
@@ -80,9 +85,11 @@ check_journal()
 # A member may stop because its own disk is full, as the manual says. Each other reason is a finding.
 check_stops()
 {
-    local line
+    local line id
     while read -r line; do
-        [[ $line =~ 'No space left'|StorageFullException && $line != *"$work/archive"* ]] || bad "$line"
+        id=${line#* STOPPED member } id=${id%%,*}
+        [[ $line =~ 'No space left'|StorageFullException && $line != *"$work/archive"* ]] &&
+            sed "/^${line%% *} STOPPED/q" "$OUT/events.log" | grep -q " FAULT full member $id," || bad "$line"
     done < <(grep ' STOPPED member' "$OUT/events.log")
 }
 

@@ -115,11 +115,14 @@ fault_client() { filter input "$clients_host" "ip saddr 10.77.0.$m udp dport $((
 
 is_detached() { [ -z "$(losetup -j "$(image "$1")")" ]; }
 
+# Without the shutdown, umount would flush the cache, and the fault would test no fsync.
+shut_down_disk() { xfs_io -x -c shutdown "$work/disk$1" || bad "the campaign cannot cut the power of member $1"; }
+
 cut_power()
 {
     local id
     for id; do lock "$id"; is_own_disk "$id" || return; done
-    for id; do : > "$id.expected"; xfs_io -x -c shutdown "$work/disk$id" & done
+    for id; do : > "$id.expected"; shut_down_disk "$id" & done
     wait
     for id; do signal KILL "$id"; done
     for id; do
