@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -333,6 +334,30 @@ class ArchiveCommandsTest
         assertEquals(identityOf(histories().getFirst()), histories().getLast().getString("parent"));
         assertEquals(List.of("before", "after"), valuesOfReplay());
         assertEquals(List.of(), errors);
+    }
+
+    @Tag("long")
+    @Test
+    void shouldRestoreAnUndoneEntryOnlyForThoseWhoNameItsHistory() throws IOException
+    {
+        launch("data", 1, context -> context);
+        final String good = Long.toString(put(0, "a", "good"));
+        final String undone = Long.toString(IntStream.range(0, 10).mapToLong(i -> put(0, "a", "bad")).max().orElse(0));
+        close();
+        final String old = identityOf(histories().getFirst());
+        assertEquals(1, restore("new", "--to", good, "--identity", old));
+        assertTrue(printed.contains("use --cluster"), printed);
+        assertEquals(1, restore("new", "--to", "latest", "--to", good));
+        assertTrue(printed.contains("follows another --to"), printed);
+        assertEquals(0, restore("new", "--to", good), () -> printed);
+        launch("new", 1, context -> context);
+        put(0, "a", "better");
+        close();
+
+        assertEquals(1, restore("again", "--to", undone, "--dry-run"));
+        assertTrue(printed.contains("has undone entry " + undone) && printed.contains("--cluster " + old), printed);
+        assertEquals(0, restore("again", "--to", undone, "--dry-run", "--cluster", old), () -> printed);
+        assertEquals(0, restore("again", "--to", good, "--dry-run"), () -> printed);
     }
 
     @Tag("long")

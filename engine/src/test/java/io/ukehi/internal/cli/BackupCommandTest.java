@@ -268,6 +268,8 @@ class BackupCommandTest
         assertEquals(0, run("put", "key", "later", "-e", endpoints(0), "--timeout", "30"), () -> printed);
         await(() -> Arrays.stream(nodes).allMatch(node -> node.counter(NodeCounters.Kind.APPLIED_INDEX) ==
             nodes[0].counter(NodeCounters.Kind.LAST_INDEX)));
+        final String later = root.resolve("later").toString();
+        assertEquals(0, run("backup", later, "-e", endpoints(0), "--token", TOKEN), () -> printed);
         CloseHelper.closeAll(nodes);
 
         // Member by member, as on three machines; but the third one still has its old data.
@@ -276,6 +278,11 @@ class BackupCommandTest
             first.toString(), "--output", "json"), () -> printed);
         final String identity = new JSONObject(printed).getString("clusterIdentity");
         final Path second = root.resolve("second");
+        assertRefused("had another state", "restore", later, "--members", members(0), "--member", "2", "--directory",
+            second.toString(), "--identity", identity);
+        assertEquals(0, run("restore", later, "--members", members(0), "--member", "2", "--identity",
+            "0123456789abcdef", "--dry-run"), "a script may make up its own identity");
+        assertTrue(printed.contains("restoring the state after entry"), printed);
         assertEquals(0, run("restore", file.toString(), "--members", members(0), "--member", "2", "--directory",
             second.toString(), "--identity", identity), () -> printed);
         final UkehiNode old = launch(3, members(0), root.resolve("old/node-3"), new KvStateMachine());

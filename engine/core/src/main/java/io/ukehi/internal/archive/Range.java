@@ -41,8 +41,10 @@ public record Range(Timeline timeline, Recording recording, long fromIndex, long
         final List<Range> ranges = meant.stream().map(line -> on(line, from, to)).filter(Objects::nonNull).toList();
         if (ranges.isEmpty())
         {
+            final boolean isEndCovered = from != to && meant.stream().anyMatch(line -> covers(line, to));
             throw refusal(asked + " is not covered: stay within one of these spans" +
-                (Moment.LATEST == to ? ", and give its last entry by its index" :
+                (isEndCovered ? ", and begin at a later moment" :
+                Moment.LATEST == to ? ", and give its last entry by its index" :
                 ", and write latest for the last entry"), timelines);
         }
         final Range range = ranges.stream().filter(any -> any.owner() == any.timeline.identity()).findFirst()

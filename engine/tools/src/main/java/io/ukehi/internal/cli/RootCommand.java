@@ -217,6 +217,10 @@ final class RootCommand
             command.getErr().println("Put values that begin with '-' after \"--\": " +
                 command.getCommandSpec().qualifiedName() + " ... -- " + unmatched.get(0));
         }
+        else if (!unmatched.isEmpty() && unmatched.getFirst().matches("\\d{1,2}:\\d\\d.*"))
+        {
+            command.getErr().println("Put a day and its time between quotes, as in --to \"2030-01-08 14:01\"");
+        }
         return code;
     }
 

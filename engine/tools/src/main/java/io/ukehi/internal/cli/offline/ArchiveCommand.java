@@ -8,6 +8,7 @@ import io.ukehi.internal.archive.Run;
 import io.ukehi.internal.archive.Timeline;
 import io.ukehi.internal.cli.common.Output;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,6 +45,11 @@ public final class ArchiveCommand implements Callable<Integer>
     @Override
     public Integer call() throws IOException
     {
+        if (Files.isRegularFile(directory))
+        {
+            throw new IllegalStateException(directory + " is a file: name the directory of ukehi.archive.dir, or " +
+                "verify a backup with \"ukehi backup --check\"");
+        }
         final Archive archive = options.find(directory);
         boolean isSound = true;
         for (final int groupId : archive.groups().keySet())

@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;
@@ -47,8 +48,14 @@ public record ClusterRestore(List<GroupRestore> groups, Configuration configurat
     /** The members create segments of their own lengths. */
     private static final int SEGMENT_LENGTH = 2 * 1024 * 1024;
 
-    /** The bits of an identity that tell what was restored from an archive. */
+    /** The bits of an identity that have a hash of what was restored. */
     private static final long CONTENT_MASK = (1 << 24) - 1;
+    /**
+     * These bits say that an identity has such a hash. For a backup, earlier releases have taken any number, and a
+     * script may still make up its own.
+     */
+    private static final long MARK_MASK = 0xFFFL << 24;
+    private static final long MARK = 0xB5EL << 24;
     /** A file system's own directory. */
     private static final String LOST_AND_FOUND = "lost+found";
 
@@ -64,10 +71,28 @@ public record ClusterRestore(List<GroupRestore> groups, Configuration configurat
     public static ClusterRestore prepare(final Path backup, final String members, final long identity)
         throws IOException
     {
-        final Configuration configuration = configurationOf(members, identity);
-        return new ClusterRestore(BackupFile.verify(backup).stream()
-            .map(part -> GroupRestore.of(part.manifest(), Recording.of(part).starts().getFirst())).toList(),
-            configuration);
+        return prepare(backup, configurationOf(members, identity), 0 != identity);
+    }
+
+    /**
+     * Prepares a restore from a backup. A nightly job may replace the file between two machines, and the members must
+     * not begin with different states. So the identity has a hash of the state.
+     *
+     * @param isIdentityGiven whether the identity is that of a restore on another machine.
+     */
+    static ClusterRestore prepare(final Path backup, final Configuration configuration, final boolean isIdentityGiven)
+        throws IOException
+    {
+        final List<GroupRestore> groups = BackupFile.verify(backup).stream()
+            .map(part -> GroupRestore.of(part.manifest(), Recording.of(part).starts().getFirst())).toList();
+        if (isIdentityGiven && MARK != (configuration.identity() & MARK_MASK))
+        {
+            return new ClusterRestore(groups, configuration);
+        }
+        final String content = groups.stream().map(group -> group.snapshot.index() + "-" + group.snapshot.frameCrc())
+            .collect(Collectors.joining(",", Arrays.toString(configuration.members()), ""));
+        return new ClusterRestore(groups, withContent(configuration, content, isIdentityGiven, "another state or " +
+            "other members. Use the same file and the same --members on all machines, or restore all members again"));
     }
 
     /**
@@ -81,21 +106,31 @@ public record ClusterRestore(List<GroupRestore> groups, Configuration configurat
     {
         // The entries of configurations get the members' addresses, so these must be written alike too.
         final String members = HexFormat.of().formatHex(configuration.withIdentity(1).toBytes());
-        final long content = UUID.nameUUIDFromBytes(states.stream()
+        final String content = states.stream()
             .map(state -> state.start().index() + "-" + state.last().index() + "-" + state.last().crc() + "-" +
-            state.failures().size()).collect(Collectors.joining(",", members, "")).getBytes(StandardCharsets.US_ASCII))
-            .getLeastSignificantBits() & CONTENT_MASK;
-        final long identity = configuration.identity() & ~CONTENT_MASK | content;
-        if (isIdentityGiven && identity != configuration.identity())
-        {
-            throw new IllegalStateException("the restore that has printed this identity had other entries, " +
-                "another snapshot or other members. Use the --to that it has printed, the same archive, and the " +
-                "same text for --members. If the archive has changed since, restore all members again, from a copy");
-        }
+            state.failures().size()).collect(Collectors.joining(",", members, ""));
+        final Configuration restored = withContent(configuration, content, isIdentityGiven, "other entries, " +
+            "another snapshot or other members. Use the --to that it has printed, the same archive, and the " +
+            "same text for --members. If the archive has changed since, restore all members again, from a copy");
 
-        return new ClusterRestore(
-            states.stream().map(GroupRestore::of).toList(),
-            configuration.withIdentity(identity));
+        return new ClusterRestore(states.stream().map(GroupRestore::of).toList(), restored);
+    }
+
+    /** Puts the hash of a content into a new identity, or checks that a given one has it. */
+    private static Configuration withContent(
+        final Configuration configuration, final String content, final boolean isIdentityGiven, final String refusal)
+    {
+        final long hash = CONTENT_MASK &
+            UUID.nameUUIDFromBytes(content.getBytes(StandardCharsets.US_ASCII)).getLeastSignificantBits();
+        if (!isIdentityGiven)
+        {
+            return configuration.withIdentity(configuration.identity() & ~(MARK_MASK | CONTENT_MASK) | MARK | hash);
+        }
+        if (hash != (configuration.identity() & CONTENT_MASK))
+        {
+            throw new IllegalStateException("the restore that has printed this identity had " + refusal);
+        }
+        return configuration;
     }
 
     /** The members of a new cluster, with arguments as for {@link #prepare}. */

@@ -152,6 +152,11 @@ public final class RestoreCommand implements Callable<Integer>
                         remarks.println("restoring " + new RestoreReport(group.archived, target.momentOf(id))
                             .describe(null == proof ? null : proof.view));
                     }
+                    else if (isDryRun)
+                    {
+                        remarks.println("restoring the state after entry " + group.index() + " of the cluster " +
+                            Output.hex(Configuration.decode(group.snapshot.members()).identity()));
+                    }
                     Optional.ofNullable(proven).ifPresent(remarks::println);
                 }
             }
@@ -183,12 +188,10 @@ public final class RestoreCommand implements Callable<Integer>
             final long given = null == identity ? 0 : identityGiven();
             final long chosen =
                 0 == given && isRehearsal ? Rehearsal.identityOf(ThreadLocalRandom.current().nextLong()) : given;
-            if (!Files.isDirectory(file))
-            {
-                return ClusterRestore.prepare(file, members, chosen);
-            }
             final Configuration configuration = ClusterRestore.configurationOf(members, chosen);
-            return ClusterRestore.prepare(target.statesIn(file, given), configuration, 0 != given);
+            return Files.isDirectory(file) ?
+                ClusterRestore.prepare(target.statesIn(file, given), configuration, 0 != given) :
+                ClusterRestore.prepare(file, configuration, 0 != given);
         }
         catch (final IllegalArgumentException ex)
         {

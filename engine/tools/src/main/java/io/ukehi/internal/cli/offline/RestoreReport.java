@@ -6,6 +6,7 @@ import io.ukehi.internal.archive.Recording;
 import io.ukehi.internal.http.Json;
 import io.ukehi.internal.observe.StateView;
 import io.ukehi.internal.statemachine.CommandLayout;
+import io.ukehi.kv.KvStateMachine;
 import io.ukehi.log.StorageException;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +47,8 @@ final class RestoreReport
         if (null == view)
         {
             lines.add(state.damage().isEmpty() ?
-                "--jar or --machine shows typed commands as records, and proves that your build can start here" :
+                "--jar or --machine shows typed commands as records, and proves that your build can start here. " +
+                "For the store, add --machine " + KvStateMachine.class.getName() :
                 "your build may be unable to apply such old entries: prove that it can with --jar or --machine");
         }
         return String.join("\n  ", lines);

@@ -5,6 +5,7 @@ import io.ukehi.internal.archive.HistoryTree;
 import io.ukehi.internal.archive.Moment;
 import io.ukehi.internal.archive.Range;
 import io.ukehi.internal.archive.Timeline;
+import io.ukehi.internal.cli.common.Output;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -81,6 +82,11 @@ final class RestoreTarget
         {
             final List<Timeline> timelines = HistoryTree.timelines(
                 archive.groups().get(id).stream().filter(history -> !isOwn.test(history.identity())).toList());
+            if (timelines.isEmpty())
+            {
+                throw new IllegalStateException("--identity names the archived cluster. It must be the new identity " +
+                    "that the first restore has printed. To choose a history, use --cluster");
+            }
             hasHadChoice |= timelines.size() > 1 || options.isGiven();
             final Moment moment = momentOf(id);
             if (null == moment)
@@ -89,6 +95,7 @@ final class RestoreTarget
                     timelines.stream().map(timeline -> "\n" + timeline).collect(Collectors.joining()));
             }
             ranges.add(find(timelines, moment, archive.groupCount() > 1 ? id : ALL_GROUPS));
+            refuseIfUndone(ranges.getLast(), timelines);
             if (!moments.containsKey(id))
             {
                 commonTimes.add(ranges.getLast().toTimeNs());
@@ -107,6 +114,19 @@ final class RestoreTarget
         }
 
         return states;
+    }
+
+    /** An index that the running cluster has not archived yet may well lie in a history that was given up. */
+    private void refuseIfUndone(final Range range, final List<Timeline> timelines)
+    {
+        final Timeline line = range.timeline();
+        if (line.isGivenUp() && !options.isGiven() &&
+            timelines.stream().noneMatch(other -> !other.isGivenUp() && other.sharedIndex(line) >= range.toIndex()))
+        {
+            throw new IllegalStateException("an earlier restore has undone entry " + range.toIndex() + " of " +
+                line.name() + ". If you mean that history, add --cluster " + Output.hex(line.identity()) +
+                timelines.stream().map(timeline -> "\n" + timeline).collect(Collectors.joining()));
+        }
     }
 
     private static Range find(final List<Timeline> timelines, final Moment moment, final int groupId)
@@ -131,10 +151,15 @@ final class RestoreTarget
             final Matcher parts = OF_GROUP.matcher(text);
             final int id = parts.matches() ? Integer.parseInt(parts.group(1)) : ALL_GROUPS;
             final Moment moment = Moment.parse(parts.matches() ? parts.group(2) : text, Clock.systemDefaultZone());
-            if (id >= groupCount || null != parsed.put(id, moment))
+            if (id >= groupCount)
             {
-                throw new IllegalStateException(
-                    "--to " + text + ": give one moment for each of the groups 0 to " + (groupCount - 1));
+                throw new IllegalStateException("--to " + text + ": the archive has no group " + id +
+                    (1 == groupCount ? ", so give only the moment" : ", but the groups 0 to " + (groupCount - 1)));
+            }
+            if (null != parsed.put(id, moment))
+            {
+                throw new IllegalStateException("--to " + text + " follows another --to: give one moment. On the " +
+                    "further machines, the --to that the first restore has printed replaces your own");
             }
             if (ALL_GROUPS == id && groupCount > 1 && !moment.isTime() && Moment.LATEST != moment)
             {
