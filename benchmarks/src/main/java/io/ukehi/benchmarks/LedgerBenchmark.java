@@ -5,6 +5,7 @@ import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.StateMachine;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntToLongFunction;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -85,6 +86,43 @@ public class LedgerBenchmark
         next = next + 1 & COMMANDS - 1;
         machine.onCommand(header, commands, next * LedgerKind.MAX_COMMAND_LENGTH, lengths[next], reply);
         return reply.length();
+    }
+
+    /** The transfers with records as a load of {@link ApplyBenchmark}, which can compare releases in turns. */
+    static final class Loop implements IntToLongFunction, AutoCloseable
+    {
+        private final LedgerBenchmark benchmark = new LedgerBenchmark();
+        private long replyLengths;
+
+        Loop(final int accounts)
+        {
+            benchmark.ledger = LedgerKind.RECORDS;
+            benchmark.accounts = accounts;
+            benchmark.open();
+        }
+
+        @Override
+        public long applyAsLong(final int count)
+        {
+            final long beginNs = ApplyLoad.THREADS.getCurrentThreadCpuTime();
+            for (int i = 0; i < count; i++)
+            {
+                replyLengths += benchmark.transfer();
+            }
+            return ApplyLoad.THREADS.getCurrentThreadCpuTime() - beginNs;
+        }
+
+        @Override
+        public String toString()
+        {
+            return String.format("digest %016x, %d bytes of replies", benchmark.machine.stateDigest(), replyLengths);
+        }
+
+        @Override
+        public void close()
+        {
+            benchmark.close();
+        }
     }
 
     private static final class LastReply implements Reply

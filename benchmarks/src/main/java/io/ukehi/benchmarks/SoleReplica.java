@@ -4,10 +4,13 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.ukehi.codecs.entry.SessionCommandEntryEncoder;
 import io.ukehi.fencing.FencingToken;
+import io.ukehi.internal.checks.CheckPolicy;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.SegmentedLog;
 import io.ukehi.internal.raft.DoubtStore;
+import io.ukehi.internal.raft.EntryType;
+import io.ukehi.internal.raft.KeyTerms;
 import io.ukehi.internal.raft.PeerSender;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.replica.ReplicaLimits;
@@ -20,6 +23,7 @@ import io.ukehi.internal.statemachine.SessionState;
 import io.ukehi.log.Durability;
 import io.ukehi.raft.Role;
 import io.ukehi.statemachine.StateMachine;
+import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -32,6 +36,12 @@ final class SoleReplica implements ReplicaListener
     /** The number of bytes before the user's payload in a session's command. */
     static final int BLOCK_LENGTH = SessionCommandEntryEncoder.BLOCK_LENGTH;
 
+    static final long KEY_RETENTION_NS = 2_000_000_000L;
+
+    private static final long KEY_LIMIT = 1L << 30;
+    private static final long CHECK_INTERVAL_NS = 1_000_000_000L;
+    /** A busy member writes a snapshot in slices of four times the log of a cycle. */
+    private static final int SLICE_LENGTH = 192 * 1024;
     private static final int ID = 1;
     private static final int SEGMENT_LENGTH = 64 * 1024 * 1024;
     private static final int MAX_REPLY_LENGTH = 64 * 1024;
@@ -46,6 +56,8 @@ final class SoleReplica implements ReplicaListener
     private long nowNs;
     private long committed;
     private long repeated;
+    private long replyHash;
+    private boolean isLikeAMember;
     private long openedSessionId;
 
     /** @param sessionCount sessions there may be. */
@@ -58,6 +70,13 @@ final class SoleReplica implements ReplicaListener
             new LogConfig().segmentLength(SEGMENT_LENGTH).durability(Durability.ASYNC).logId(ID), () -> nowNs);
     }
 
+    /** Gives the next replica what a node has by default: request keys, checks, and the machine's longest reply. */
+    SoleReplica likeAMember()
+    {
+        isLikeAMember = true;
+        return this;
+    }
+
     /** Creates a replica with an empty state over the present log, and does not start it. */
     Replica newReplica(final StateMachine stateMachine)
     {
@@ -66,16 +85,46 @@ final class SoleReplica implements ReplicaListener
 
     Replica newReplica(final StateMachine stateMachine, final SnapshotStore store)
     {
-        replica = new Replica(
-            new RaftConfig(ID, ID).committedTo(log.lastIndex()),
-            log, vote, DoubtStore.NONE,
-            store, SnapshotPolicy.BY_HAND,
-            noPeers(), stateMachine,
-            new ReplicaLimits(
-                ReplicaLimits.APPLY_LIMIT_DEFAULT, ReplicaLimits.PENDING_LIMIT_DEFAULT, MAX_REPLY_LENGTH,
-                FencingToken.MAX_PART, sessionLimits),
-            this);
+        final RaftConfig config = new RaftConfig(ID, ID).committedTo(log.lastIndex());
+        ReplicaLimits limits = new ReplicaLimits(
+            ReplicaLimits.APPLY_LIMIT_DEFAULT, ReplicaLimits.PENDING_LIMIT_DEFAULT,
+            Math.max(MAX_REPLY_LENGTH, isLikeAMember ? stateMachine.maxReplyLength() : 0),
+            FencingToken.MAX_PART, sessionLimits);
+        SnapshotPolicy policy = SnapshotPolicy.BY_HAND;
+        if (isLikeAMember)
+        {
+            config.newIdentity = ID;
+            config.keys = new KeyTerms(KEY_LIMIT, KEY_RETENTION_NS);
+            limits = limits.with(CheckPolicy.every(CHECK_INTERVAL_NS));
+            policy = new SnapshotPolicy(0, 0, 0, 0, 0, 0, SLICE_LENGTH);
+        }
+        try
+        {
+            replica = new Replica(
+                config, log, vote, DoubtStore.NONE, store, policy, noPeers(), stateMachine, limits, this);
+        }
+        catch (final NoSuchMethodError ignore)
+        {
+            replica =
+                ofRelease5(store, policy, config, log, vote, DoubtStore.NONE, noPeers(), stateMachine, limits, this);
+        }
         return replica;
+    }
+
+    /** In 0.5.0, a replica gets its snapshots after its construction. */
+    private static Replica ofRelease5(final SnapshotStore store, final SnapshotPolicy policy, final Object... others)
+    {
+        try
+        {
+            final Object made = Stream.of(Replica.class.getConstructors())
+                .filter(any -> others.length == any.getParameterCount()).findAny().orElseThrow().newInstance(others);
+            return (Replica)Replica.class.getMethod("snapshots", SnapshotStore.class, SnapshotPolicy.class)
+                .invoke(made, store, policy);
+        }
+        catch (final ReflectiveOperationException ex)
+        {
+            throw new LinkageError("a replica cannot be made", ex);
+        }
     }
 
     private static PeerSender noPeers()
@@ -151,6 +200,15 @@ final class SoleReplica implements ReplicaListener
         }
     }
 
+    /** As {@link #settle}, but without the work of the flusher, and while time stands still. */
+    void applyAll()
+    {
+        while (replica.appliedIndex() < log.lastIndex())
+        {
+            replica.doWork();
+        }
+    }
+
     /**
      * Proposes a command of a session.
      *
@@ -173,10 +231,23 @@ final class SoleReplica implements ReplicaListener
         final UnsafeBuffer payload,
         final int length)
     {
+        return propose(EntryType.SESSION_COMMAND, clientId, sessionId, sequence, firstUnanswered, payload, length);
+    }
+
+    /** The same, for any type of entry that a session numbers. */
+    long propose(
+        final int type,
+        final long clientId,
+        final long sessionId,
+        final long sequence,
+        final long firstUnanswered,
+        final UnsafeBuffer payload,
+        final int length)
+    {
         payload.putLong(SessionCommandEntryEncoder.sessionIdEncodingOffset(), sessionId, LITTLE_ENDIAN);
         payload.putLong(SessionCommandEntryEncoder.sequenceEncodingOffset(), sequence, LITTLE_ENDIAN);
         payload.putLong(SessionCommandEntryEncoder.firstUnansweredEncodingOffset(), firstUnanswered, LITTLE_ENDIAN);
-        return replica.gate().propose(clientId, payload, 0, BLOCK_LENGTH + length);
+        return replica.gate().propose(clientId, type, payload, 0, BLOCK_LENGTH + length);
     }
 
     /** Purges the applied entries, and lets the flusher make the next segment. Call it outside the measurement. */
@@ -193,6 +264,12 @@ final class SoleReplica implements ReplicaListener
     long committed()
     {
         return committed;
+    }
+
+    /** Of all replies, if the replica is {@linkplain #likeAMember like a member}. */
+    long replyHash()
+    {
+        return replyHash;
     }
 
     /** Commands whose reply was at hand. */
@@ -214,6 +291,20 @@ final class SoleReplica implements ReplicaListener
         final boolean isProposedHere)
     {
         committed += isProposedHere ? 1 : 0;
+        replyHash = isLikeAMember ? 31 * replyHash + hashOf(reply, offset, length) : 0;
+    }
+
+    /** The measured time includes this hash, and each release must spend the same time on it. */
+    private static long hashOf(final DirectBuffer reply, final int offset, final int length)
+    {
+        long hash = length;
+        for (int at = 0; at < length; at += Long.BYTES)
+        {
+            // The buffer of a reply is as long as the longest one, so it has room for the last word.
+            final int spareBits = Byte.SIZE * Math.max(0, at + Long.BYTES - length);
+            hash = 31 * hash + (reply.getLong(offset + at, LITTLE_ENDIAN) << spareBits >>> spareBits);
+        }
+        return hash;
     }
 
     @Override

@@ -1,10 +1,10 @@
 package io.ukehi.benchmarks.cluster;
 
+import io.ukehi.benchmarks.Turns;
 import io.ukehi.client.Outcome;
 import io.ukehi.client.ReplyListener;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.codecs.client.ReplyCode;
-import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 
@@ -51,7 +51,7 @@ abstract class ClosedLoop implements ReplyListener
             latencies[count++] = (nowNs - startNs) / 1e3;
             startNs = nowNs;
         }
-        return median(latencies, count);
+        return Turns.median(latencies, count);
     }
 
     /** Sends until a count or a time is reached, and waits for the replies. Returns the number of commands. */
@@ -89,11 +89,5 @@ abstract class ClosedLoop implements ReplyListener
         }
         check(buffer, offset, length);
         endedCount++;
-    }
-
-    static double median(final double[] values, final int count)
-    {
-        Arrays.sort(values, 0, count);
-        return (values[(count - 1) / 2] + values[count / 2]) / 2;
     }
 }

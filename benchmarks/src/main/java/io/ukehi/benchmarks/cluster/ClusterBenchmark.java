@@ -1,5 +1,6 @@
 package io.ukehi.benchmarks.cluster;
 
+import io.ukehi.benchmarks.ApplyBenchmark;
 import io.ukehi.benchmarks.recovery.RecoveryBenchmark;
 import io.ukehi.benchmarks.wallet.WalletBenchmark;
 import io.ukehi.internal.cli.load.LoadGenerator;
@@ -36,7 +37,7 @@ import picocli.CommandLine.Spec;
     footer = "%n\"ukehi bench jmh\" measures single components with JMH, and has its own --help.",
     subcommands = {
         HostMember.class, HostLoad.class, OnceCosts.class, LedgerRates.class, CheckCosts.class,
-        RecoveryBenchmark.class, WalletBenchmark.class},
+        RecoveryBenchmark.class, WalletBenchmark.class, ApplyBenchmark.class},
     mixinStandardHelpOptions = true,
     showDefaultValues = true)
 public final class ClusterBenchmark implements Callable<Integer>

@@ -1,6 +1,6 @@
 package io.ukehi.benchmarks.cluster;
 
-import static io.ukehi.benchmarks.cluster.ResultTable.median;
+import static io.ukehi.benchmarks.Turns.median;
 
 import io.ukehi.internal.cli.load.EchoStateMachine;
 import java.io.PrintStream;

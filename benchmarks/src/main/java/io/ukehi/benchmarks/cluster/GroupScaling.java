@@ -1,5 +1,6 @@
 package io.ukehi.benchmarks.cluster;
 
+import io.ukehi.benchmarks.Turns;
 import com.sun.management.OperatingSystemMXBean;
 import io.ukehi.internal.cli.load.EchoStateMachine;
 import io.ukehi.node.CommandOutcome;
@@ -257,15 +258,15 @@ final class GroupScaling
             settings.nodes(), settings.durability(), length, outstanding, steps);
         out.printf("%6s %11s %6s %8s %10s %8s %8s %8s %8s%n",
             "groups", "commands/s", "ratio", "leader", "followers", "log", "driver", "load", "rest");
-        final double first = ResultTable.median(results.values().iterator().next(), Result::perSecond);
+        final double first = Turns.median(results.values().iterator().next(), Result::perSecond);
         results.forEach((groupCount, list) ->
         {
-            final double rate = ResultTable.median(list, Result::perSecond);
+            final double rate = Turns.median(list, Result::perSecond);
             out.printf("%6d %11.0f %6.2f", groupCount, rate, rate / first);
             for (final Part part : Part.values())
             {
                 out.printf(Part.FOLLOWERS == part ? " %10.0f" : " %8.0f",
-                    ResultTable.median(list, result -> result.nsPerCommand().getOrDefault(part, 0.0)));
+                    Turns.median(list, result -> result.nsPerCommand().getOrDefault(part, 0.0)));
             }
             out.println();
         });

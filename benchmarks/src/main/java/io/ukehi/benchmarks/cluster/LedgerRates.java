@@ -1,5 +1,6 @@
 package io.ukehi.benchmarks.cluster;
 
+import io.ukehi.benchmarks.Turns;
 import io.ukehi.benchmarks.LedgerKind;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.node.UkehiNode;
@@ -51,10 +52,11 @@ final class LedgerRates implements Callable<Integer>
                 final ClosedLoop other = launch(clusters, kind);
                 LocalClusters.takeTurns(
                     List.of(handwritten), List.of(other), Math.max(1, pairs / 2), load -> load.rate(TURN_MS));
-                final double[] rate =
+                final Turns<Double> rates =
                     LocalClusters.takeTurns(List.of(handwritten), List.of(other), pairs, load -> load.rate(TURN_MS));
                 System.out.printf("%s: %,.0f/s beside %,.0f/s handwritten; median ratio of %d pairs %.3f%n",
-                    kind.name().toLowerCase(Locale.ROOT), rate[1], rate[0], pairs, rate[2]);
+                    kind.name().toLowerCase(Locale.ROOT), rates.median(1, Double::doubleValue),
+                    rates.median(0, Double::doubleValue), pairs, rates.ratio(1, 0, Double::doubleValue).median());
             }
         }
         return 0;

@@ -1,5 +1,6 @@
 package io.ukehi.benchmarks.cluster;
 
+import io.ukehi.benchmarks.Turns;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.os.FreePorts;
@@ -14,9 +15,7 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 
 /** Clusters in this process and their clients, which take turns under load and are closed together. */
@@ -70,44 +69,25 @@ final class LocalClusters implements AutoCloseable
     {
         final int pairs = (int)Math.max(1, durationMs / (2 * turnMs));
         takeTurns(without, with, Math.max(1, pairs / 2), load -> load.rate(turnMs));
-        final double[] rate = takeTurns(without, with, pairs, load -> load.rate(turnMs));
+        final Turns<Double> rates = takeTurns(without, with, pairs, load -> load.rate(turnMs));
         final int shortPairs = (int)Math.max(1, durationMs / 2 / (2 * LATENCY_TURN_MS));
-        final double[] p50 = takeTurns(without, with, shortPairs, load -> load.p50Us(LATENCY_TURN_MS));
+        final Turns<Double> p50s = takeTurns(without, with, shortPairs, load -> load.p50Us(LATENCY_TURN_MS));
+        final ToDoubleFunction<Double> figure = Double::doubleValue;
         System.out.printf("%s, highest rate:  %,.0f/s without, %,.0f/s with; median ratio of %d pairs %s%n",
-            what, rate[0], rate[1], pairs, ratioOf(rate));
+            what, rates.median(0, figure), rates.median(1, figure), pairs, rates.ratio(1, 0, figure));
         System.out.printf("%s, one in flight: p50 %.0f us without, %.0f us with; median ratio of %d pairs %s%n",
-            what, p50[0], p50[1], shortPairs, ratioOf(p50));
+            what, p50s.median(0, figure), p50s.median(1, figure), shortPairs, p50s.ratio(1, 0, figure));
     }
 
-    private static String ratioOf(final double[] turns)
-    {
-        return String.format("%.3f (95 %% interval: %.3f to %.3f)", turns[2], turns[3], turns[4]);
-    }
-
-    /**
-     * Returns the medians of the first load, of the second, and of their ratio, and then the ends of the 95 %
-     * confidence interval of that ratio. Each load goes first in half the pairs, and its clusters alternate.
-     */
-    static double[] takeTurns(
+    /** A side with several clusters changes to the next one when each side has gone first once. */
+    static Turns<Double> takeTurns(
         final List<ClosedLoop> first,
         final List<ClosedLoop> second,
         final int pairs,
         final ToDoubleFunction<ClosedLoop> measure)
     {
-        final double[][] results = new double[3][pairs];
-        for (int i = 0; i < pairs; i++)
-        {
-            for (final int side : new int[]{i % 2, 1 - i % 2})
-            {
-                results[side][i] = measure.applyAsDouble((0 == side ? first : second).get(i / 2 % first.size()));
-            }
-            results[2][i] = results[1][i] / results[0][i];
-        }
-        // Each pair lies below the true median with a chance of one half, so the interval needs no model of the noise.
-        final int outside = (int)Math.max(0, Math.round((pairs - 1.96 * Math.sqrt(pairs)) / 2) - 1);
-        final double[] ratios = DoubleStream.of(results[2]).sorted().toArray();
-        return DoubleStream.concat(Stream.of(results).mapToDouble(values -> ClosedLoop.median(values, pairs)),
-            DoubleStream.of(ratios[outside], ratios[pairs - 1 - outside])).toArray();
+        return Turns.take(
+            2, pairs, (side, pair) -> measure.applyAsDouble((0 == side ? first : second).get(pair / 2 % first.size())));
     }
 
     @Override

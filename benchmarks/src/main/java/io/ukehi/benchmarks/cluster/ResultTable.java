@@ -1,5 +1,6 @@
 package io.ukehi.benchmarks.cluster;
 
+import io.ukehi.benchmarks.Turns;
 import io.ukehi.internal.cli.load.LoadResult;
 import io.ukehi.internal.cli.load.MachineFigures;
 import io.ukehi.log.Durability;
@@ -32,7 +33,7 @@ final class ResultTable
     /** The median over the rounds; NaN if it was not measured. */
     double floorUs(final Scenario scenario, final String system)
     {
-        return median(floorsUs.getOrDefault(List.of(scenario, system), List.of()), Double::doubleValue);
+        return Turns.median(floorsUs.getOrDefault(List.of(scenario, system), List.of()), Double::doubleValue);
     }
 
     Map<Scenario, Map<String, List<LoadResult>>> results()
@@ -43,14 +44,7 @@ final class ResultTable
     /** The median over the rounds; NaN where there is no result. */
     double median(final Scenario scenario, final String system, final ToDoubleFunction<LoadResult> figure)
     {
-        return median(results.getOrDefault(scenario, Map.of()).getOrDefault(system, List.of()), figure);
-    }
-
-    /** NaN of an empty list. */
-    static <T> double median(final List<T> runs, final ToDoubleFunction<T> figure)
-    {
-        final double[] values = runs.stream().mapToDouble(figure).sorted().toArray();
-        return 0 == values.length ? Double.NaN : (values[(values.length - 1) / 2] + values[values.length / 2]) / 2;
+        return Turns.median(results.getOrDefault(scenario, Map.of()).getOrDefault(system, List.of()), figure);
     }
 
     void print(final PrintStream out)

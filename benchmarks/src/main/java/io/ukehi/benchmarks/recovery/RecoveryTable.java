@@ -1,5 +1,6 @@
 package io.ukehi.benchmarks.recovery;
 
+import io.ukehi.benchmarks.Turns;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,11 +42,7 @@ final class RecoveryTable
 
     private static Row median(final String title, final String format, final ToDoubleFunction<RoundResult> figure)
     {
-        return new Row(title, format, rounds ->
-        {
-            final double[] sorted = rounds.stream().mapToDouble(figure).sorted().toArray();
-            return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
-        });
+        return new Row(title, format, rounds -> Turns.median(rounds, figure));
     }
 
     private static Row sum(final String title, final ToDoubleFunction<RoundResult> figure)

@@ -1,19 +1,17 @@
 package io.ukehi.benchmarks.wallet;
 
+import io.ukehi.benchmarks.Turns;
 import io.ukehi.internal.cli.common.SecondsConverter;
 import io.ukehi.internal.cli.common.StopSignal;
 import io.ukehi.internal.cli.trial.ScratchDirectory;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
-import java.util.function.IntToDoubleFunction;
 import java.util.function.ToDoubleFunction;
-import java.util.stream.IntStream;
 import org.agrona.CloseHelper;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -99,11 +97,6 @@ public final class WalletBenchmark implements Callable<Integer>
 
     private void check()
     {
-        if (null != beside && !(Files.isRegularFile(beside) && Files.isDirectory(WalletCluster.librariesOf(beside))))
-        {
-            throw new IllegalArgumentException("--beside " + beside + " is no jar with a directory lib next to it: " +
-                "name engine/target/ukehi-engine-VERSION.jar of a built tree");
-        }
         if (accounts < 1 || rounds < 1 || turnS < 1)
         {
             throw new IllegalArgumentException("--accounts, --rounds and --seconds must be 1 or more");
@@ -122,24 +115,18 @@ public final class WalletBenchmark implements Callable<Integer>
 
     private void compare(final int inFlight, final StopSignal signal) throws IOException
     {
-        final WalletCluster.Turn[][] turns = new WalletCluster.Turn[clusters.size()][rounds];
         for (int i = 0; i < clusters.size() && warmUpS > 0; i++)
         {
             clusters.get(i).measure(inFlight, Duration.ofSeconds(warmUpS));
         }
-        for (int round = 0; round < rounds; round++)
+        final Turns<WalletCluster.Turn> turns = Turns.take(clusters.size(), rounds, (side, round) ->
         {
-            for (int i = 0; i < clusters.size(); i++)
+            if (signal.isAsked())
             {
-                if (signal.isAsked())
-                {
-                    throw new IllegalStateException("stopped by a signal");
-                }
-                // Each release goes first in every other round.
-                final int side = (round + i) % clusters.size();
-                turns[side][round] = clusters.get(side).measure(inFlight, Duration.ofSeconds(turnS));
+                throw new IllegalStateException("stopped by a signal");
             }
-        }
+            return clusters.get(side).measure(inFlight, Duration.ofSeconds(turnS));
+        });
         System.out.printf(Locale.ROOT, "%n%-34s%s%n", String.format(Locale.ROOT, "%,d in flight, medians of %d",
             inFlight, rounds), null == beside ? "" : "       other        this       ratio");
         print("transfers a second", turns, WalletCluster.Turn::perSecond);
@@ -149,20 +136,14 @@ public final class WalletBenchmark implements Callable<Integer>
     }
 
     private void print(
-        final String name, final WalletCluster.Turn[][] turns, final ToDoubleFunction<WalletCluster.Turn> figure)
+        final String name, final Turns<WalletCluster.Turn> turns, final ToDoubleFunction<WalletCluster.Turn> figure)
     {
         System.out.printf("  %-32s", name);
-        for (final WalletCluster.Turn[] side : turns)
+        for (int side = 0; side < clusters.size(); side++)
         {
-            System.out.printf(Locale.ROOT, "%,12.1f", median(round -> figure.applyAsDouble(side[round])));
+            System.out.printf(Locale.ROOT, "%,12.1f", turns.median(side, figure));
         }
-        System.out.println(1 == turns.length ? "" : String.format(Locale.ROOT, "%12.2f",
-            median(round -> figure.applyAsDouble(turns[1][round]) / figure.applyAsDouble(turns[0][round]))));
-    }
-
-    private double median(final IntToDoubleFunction ofRound)
-    {
-        final double[] values = IntStream.range(0, rounds).mapToDouble(ofRound).sorted().toArray();
-        return (values[(rounds - 1) / 2] + values[rounds / 2]) / 2;
+        System.out.println(
+            null == beside ? "" : String.format(Locale.ROOT, "%12.2f", turns.ratio(1, 0, figure).median()));
     }
 }

@@ -1,5 +1,6 @@
 package io.ukehi.benchmarks.wallet;
 
+import io.ukehi.benchmarks.OtherRelease;
 import io.ukehi.internal.os.FreePorts;
 import java.io.File;
 import java.io.IOException;
@@ -31,19 +32,12 @@ final class WalletCluster implements AutoCloseable
     private final List<Process> processes = new ArrayList<>();
 
     /** @param engine the jar of a release; null for the engine in the benchmarks' jar. */
-    WalletCluster(final Path engine, final Path directory, final List<String> flags)
+    WalletCluster(final Path engine, final Path directory, final List<String> flags) throws IOException
     {
         this.directory = directory;
         this.flags = flags;
-        final String release = null == engine ? "" :
-            engine + File.pathSeparator + librariesOf(engine) + File.separator + "*" + File.pathSeparator;
-        classPath = release + System.getProperty("java.class.path");
-    }
-
-    /** The directory with the libraries of a release, which may differ from ours. */
-    static Path librariesOf(final Path engine)
-    {
-        return engine.resolveSibling("lib");
+        classPath =
+            OtherRelease.classPath(engine).stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
     }
 
     /** Returns when the accounts are open. */

@@ -28,10 +28,10 @@ import org.HdrHistogram.Histogram;
 final class WalletLoad
 {
     static final int MANY = 4096;
+    static final long FIRST_BALANCE = 1_000_000_000;
     /** Begins each line for the benchmark, because the JVM or a profiler may print lines too. */
     static final String ANSWER = "answer ";
 
-    private static final long FIRST_BALANCE = 1_000_000_000;
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(60);
 
     private record Call(CompletableFuture<?> reply, long sentNs)
@@ -115,7 +115,7 @@ final class WalletLoad
         return new UUID(random.nextLong(), random.nextLong()).toString();
     }
 
-    private static String account(final long number)
+    static String account(final long number)
     {
         return "account-" + number;
     }

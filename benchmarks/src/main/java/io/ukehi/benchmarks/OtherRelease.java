@@ -1,0 +1,44 @@
+package io.ukehi.benchmarks;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Runs the classes of a benchmark on the engine of another release, which the option {@code --beside} names. */
+public final class OtherRelease
+{
+    private OtherRelease()
+    {
+    }
+
+    /**
+     * The class path of this process, after an engine and its libraries, which may differ from ours.
+     *
+     * @param engine the jar of a release; null for the engine in the benchmarks' jar.
+     * @throws IllegalArgumentException if the path is no engine of a built tree.
+     */
+    public static List<Path> classPath(final Path engine) throws IOException
+    {
+        final List<Path> entries = new ArrayList<>();
+        if (null != engine)
+        {
+            final Path libraries = engine.resolveSibling("lib");
+            if (!Files.isRegularFile(engine) || !Files.isDirectory(libraries))
+            {
+                throw new IllegalArgumentException("--beside " + engine + " is no jar with a directory lib next to " +
+                    "it: name engine/target/ukehi-engine-VERSION.jar of a built tree");
+            }
+            entries.add(engine);
+            try (Stream<Path> jars = Files.list(libraries))
+            {
+                jars.sorted().forEach(entries::add);
+            }
+        }
+        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator)).map(Path::of).forEach(entries::add);
+        return entries;
+    }
+}
