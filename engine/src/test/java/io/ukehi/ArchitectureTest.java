@@ -142,7 +142,8 @@ class ArchitectureTest
         "check,                 '', 'agrona'",
         "internal.records,      '', 'agrona'",
         "records,               'internal.records', 'agrona'",
-        "typed,                 'client once push raft records statemachine table testkit', 'agrona'",
+        "typed,                 'client once push raft records statemachine table testkit internal.records " +
+            "internal.table', 'agrona'",
         "internal.cli.common,   'client kv partition internal.client internal.http internal.events internal.report', " +
             "'agrona picocli'",
         "internal.cli.kv,       'client codecs.client kv once push raft statemachine tap internal.cli.common " +
@@ -444,6 +445,15 @@ class ArchitectureTest
             .orShould().callMethodWhere(describe("a file is changed",
                 call -> call.getTargetOwner().isEquivalentTo(Files.class) &&
                     call.getName().matches("(write|create|delete|move|copy|newOutput|newBufferedWriter|newByte).*")))
+            .check(ENGINE);
+    }
+
+    /** Two of the others only allocate memory or set a flag. The last two check each range before they read it. */
+    @Test
+    void shouldLeaveUncheckedAccessesToMemory()
+    {
+        noClasses().that().haveNameNotMatching(".*\\.(Memory|NativeBlocks|FileChannels|EntryFrame|Digester)(\\$.*)?")
+            .should().dependOnClassesThat(belongToAnyOf(org.agrona.UnsafeApi.class))
             .check(ENGINE);
     }
 

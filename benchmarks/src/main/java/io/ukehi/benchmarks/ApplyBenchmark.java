@@ -35,7 +35,7 @@ public final class ApplyBenchmark implements Callable<Integer>
     @Option(names = "--loads", split = ",", description = "Which: ${COMPLETION-CANDIDATES}.")
     private List<Workload> loads = List.of(Workload.values());
 
-    @Option(names = "--rounds", defaultValue = "31",
+    @Option(names = "--rounds", defaultValue = "32",
         description = "Turns of each release. Two thirds as many come first, and do not count.")
     private int rounds;
 

@@ -114,7 +114,7 @@ public final class ApplyLoad implements IntToLongFunction, AutoCloseable
         int end = SoleReplica.BLOCK_LENGTH;
         if (workload.isKeyed())
         {
-            final String key = Commands.keyOf(sequence);
+            final String key = Commands.keyOf(workload.keyNumberOf(sequence));
             payload.putByte(end, (byte)key.length());
             end += 1 + payload.putStringWithoutLengthAscii(end + 1, key);
         }

@@ -6,6 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.jar.JarFile;
+import java.util.jar.JarFile;
 import java.util.stream.Stream;
 
 /** Runs the classes of a benchmark on the engine of another release, which the option {@code --beside} names. */
@@ -27,10 +29,10 @@ public final class OtherRelease
         if (null != engine)
         {
             final Path libraries = engine.resolveSibling("lib");
-            if (!Files.isRegularFile(engine) || !Files.isDirectory(libraries))
+            if (!Files.isRegularFile(engine) || !Files.isDirectory(libraries) || !hasEngine(engine))
             {
-                throw new IllegalArgumentException("--beside " + engine + " is no jar with a directory lib next to " +
-                    "it: name engine/target/ukehi-engine-VERSION.jar of a built tree");
+                throw new IllegalArgumentException("--beside " + engine + " is no engine with a directory lib next " +
+                    "to it: name engine/target/ukehi-engine-VERSION.jar of a built tree");
             }
             entries.add(engine);
             try (Stream<Path> jars = Files.list(libraries))
@@ -40,5 +42,18 @@ public final class OtherRelease
         }
         Stream.of(System.getProperty("java.class.path").split(File.pathSeparator)).map(Path::of).forEach(entries::add);
         return entries;
+    }
+
+    /** With the jar of the sources or the tests, all classes would be ours, and the comparison would say nothing. */
+    private static boolean hasEngine(final Path jar)
+    {
+        try (JarFile file = new JarFile(jar.toFile()))
+        {
+            return null != file.getEntry("io/ukehi/node/UkehiNode.class");
+        }
+        catch (final IOException ignore)
+        {
+            return false;
+        }
     }
 }

@@ -310,6 +310,11 @@ final class SoleReplica implements ReplicaListener
     @Override
     public void onRepeated(final SessionState session, final long sequence)
     {
+        if (isLikeAMember)
+        {
+            // The digest of the sessions has the verdict.
+            return;
+        }
         repeated += session.replyBuffer().getByte(session.replyOffset(sequence)) >= 0 ? 1 : 0;
     }
 

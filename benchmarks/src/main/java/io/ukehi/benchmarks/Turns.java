@@ -40,7 +40,7 @@ public record Turns<R>(List<List<R>> sides)
         }
     }
 
-    /** Gives each side one turn in each round. Each side goes first equally often. */
+    /** Gives each side one turn in each round. The sides go first one after the other. */
     public static <R, E extends Exception> Turns<R> take(
         final int sideCount, final int rounds, final Measure<R, E> measure) throws E
     {

@@ -72,6 +72,12 @@ public enum Workload
         return WALLET == this || SNAPSHOTS == this || SMALL_WALLET == this || NESTED == this || DAMAGED == this;
     }
 
+    /** The command whose request key a command has. Some damaged ones have an old key, which may be forgotten. */
+    public long keyNumberOf(final long number)
+    {
+        return DAMAGED == this && 7 == number % 8 ? number - Commands.rowOf(number, 0, 2 * rows) / 8 * 8 - 1 : number;
+    }
+
     /** Whether each turn begins a snapshot. */
     public boolean hasSnapshots()
     {

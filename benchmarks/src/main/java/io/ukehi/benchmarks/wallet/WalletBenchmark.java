@@ -77,6 +77,8 @@ public final class WalletBenchmark implements Callable<Integer>
                     start(new WalletCluster(beside, scratch.path().resolve("other"), flags));
                 }
                 start(new WalletCluster(null, scratch.path().resolve("this"), flags));
+                System.out.println("The members keep each key for " + WalletMember.KEY_RETENTION.toSeconds() + " s. " +
+                    "A longer retention needs more memory, and makes the snapshots longer.");
                 for (final int inFlight : outstanding)
                 {
                     compare(inFlight, signal);

@@ -9,7 +9,7 @@ import java.time.Duration;
 final class WalletMember
 {
     /** It is shorter than a turn, so that a member forgets as many keys as it gets, as it does in the long run. */
-    private static final Duration KEY_RETENTION = Duration.ofSeconds(2);
+    static final Duration KEY_RETENTION = Duration.ofSeconds(2);
     private static final long KEY_LIMIT = 1L << 30;
 
     private WalletMember()

@@ -6,7 +6,7 @@ import io.ukehi.internal.table.SnapshotWalk;
 import io.ukehi.internal.table.Tree;
 
 /** Finds the references to a block that the arena moves: it is a node of one tree, or a record in up to three. */
-record KvBlocks(Tree tree, KvLocks locks, KvExpiry expiry, SnapshotWalk walk) implements Arena.Owner
+record KvBlocks(Tree tree, KvFinder finder, KvLocks locks, KvExpiry expiry, SnapshotWalk walk) implements Arena.Owner
 {
     @Override
     public int length(final long block)
@@ -26,6 +26,7 @@ record KvBlocks(Tree tree, KvLocks locks, KvExpiry expiry, SnapshotWalk walk) im
         else if (from == tree.locate(from))
         {
             tree.replace(to);
+            finder.forget(from);
             locks.onMoved(to);
             expiry.onMoved(to);
         }

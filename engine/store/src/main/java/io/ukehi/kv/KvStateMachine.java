@@ -2,6 +2,7 @@ package io.ukehi.kv;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import io.ukehi.internal.observe.Lookahead;
 import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.observe.StateObserver;
 import io.ukehi.internal.settings.Settings;
@@ -34,7 +35,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * the content alone, so that all replicas refuse the same command. The members agree on one limit, which is that of the
  * member with the least memory. The real memory ({@link #memoryBytes()}) is usually a little more, and at most twice
  * the limit plus 10 MiB. That includes the old values that a snapshot still needs: commands wait if there is no room
- * for more of them.
+ * for more of them. A hash index of the used keys takes up to an eighth of the limit in native memory.
  * <p>
  * A node that runs the store must allow replies of {@link KvCodec#MAX_REPLY_LENGTH}. All methods are called by the
  * duty-cycle thread. A command takes O(log n) time plus the time to copy its bytes, or for a scan those of its reply.
@@ -65,6 +66,7 @@ public final class KvStateMachine implements StateMachine
     private long maxUsedBytes;
     private final Arena arena = newArena();
     private final Tree tree = new Tree(arena);
+    private final KvFinder finder = new KvFinder(arena, tree);
     private final KvCommandDecoder command = new KvCommandDecoder();
     private final KvLocks locks = new KvLocks(arena);
     private final KvLockCommands lockCommands = new KvLockCommands(this, locks, command);
@@ -74,11 +76,11 @@ public final class KvStateMachine implements StateMachine
     private volatile Function<byte[], Future<?>> watchStarter;
     private Future<?> watchStart;
     private boolean wasWatchRefused;
-    private final SnapshotWalk walk = new SnapshotWalk(arena, tree);
+    private final SnapshotWalk walk = new SnapshotWalk(arena, tree, null);
     private final KvSnapshot snapshot = new KvSnapshot(this, walk);
     private final KvTransactions transactions = new KvTransactions(this, command);
     private final KvExpiry expiry = new KvExpiry(this);
-    private final KvBlocks blocks = new KvBlocks(tree, locks, expiry, walk);
+    private final KvBlocks blocks = new KvBlocks(tree, finder, locks, expiry, walk);
     private long usedBytes = 0;
     private long hashSum = 0;
     /** Highest version of any record that was ever written. */
@@ -121,6 +123,7 @@ public final class KvStateMachine implements StateMachine
         this.stores = stores;
         this.capacity = 0 == stores ? maxUsedBytes : MemoryRule.capacity(MemoryRule.direct() / stores, 0);
         this.maxUsedBytes = maxUsedBytes;
+        finder.cache.limitBy(capacity);
     }
 
     /**
@@ -149,6 +152,7 @@ public final class KvStateMachine implements StateMachine
         if (stores > 0)
         {
             capacity = MemoryRule.capacity(MemoryRule.direct() / Math.max(stores, groups), nodeBytes);
+            finder.cache.limitBy(capacity);
         }
     }
 
@@ -162,6 +166,10 @@ public final class KvStateMachine implements StateMachine
     public void onStart(final Services services)
     {
         changes.start(services);
+        if (services instanceof final Lookahead.Host host)
+        {
+            host.lookAheadWith(finder);
+        }
         if (services instanceof final StateObserver observer)
         {
             observer.onStart(new KvView(this));
@@ -299,6 +307,7 @@ public final class KvStateMachine implements StateMachine
     {
         walk.forget();
         arena.clear();
+        finder.cache.clear();
         arena.beginLoading(capacity);
         tree.reset();
         locks.reset();
@@ -345,6 +354,7 @@ public final class KvStateMachine implements StateMachine
     public void onStop()
     {
         walk.forget();
+        finder.cache.clear();
         arena.close();
     }
 
@@ -454,7 +464,7 @@ public final class KvStateMachine implements StateMachine
 
     long locate()
     {
-        return tree.locate(command.buffer, command.keyOffset, command.keyLength);
+        return finder.find(command.buffer, command.keyOffset, command.keyLength);
     }
 
     /** Whether a record is what a command expects: a kind of condition, and a value or version in the command. */
@@ -535,18 +545,18 @@ public final class KvStateMachine implements StateMachine
         {
             final long record = arena.allocate(length);
             write(record, index, value, valueOffset, valueLength);
-            tree.replace(record);
+            finder.replace(oldRecord, record);
             release(oldRecord);
         }
     }
 
-    /** Removes the record of the key just located. */
+    /** Removes a record of the tree. */
     void remove(final long record)
     {
         locks.onRemoved(record);
         expiry.onRemoved(record);
         changes.onRemoved(arena, record);
-        tree.remove();
+        finder.remove(record);
         release(record);
     }
 

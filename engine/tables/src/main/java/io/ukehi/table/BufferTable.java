@@ -114,14 +114,7 @@ public final class BufferTable
         access.checkWriter();
         key.boundsCheck(keyOffset, keyLength);
         value.boundsCheck(valueOffset, valueLength);
-        if (keyLength > MAX_KEY_LENGTH)
-        {
-            throw RefusedException.KEY_TOO_LONG;
-        }
-        if (valueLength > MAX_VALUE_LENGTH)
-        {
-            throw RefusedException.VALUE_TOO_LONG;
-        }
+        Rows.checkLengths(keyLength, valueLength);
         return rows.put(key, keyOffset, keyLength, value, valueOffset, valueLength);
     }
 

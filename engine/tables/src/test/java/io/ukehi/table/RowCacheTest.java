@@ -34,12 +34,12 @@ class RowCacheTest
     /** Reads the value and the length of each row, and returns how often that needed the tree. */
     private static long searches(final ScriptedMachine machine, final IntFunction<byte[]> keys)
     {
-        final long before = machine.tables().cache.searchCount;
+        final long before = machine.tables().find(1).searchCount;
         for (int i = 0; i < ROWS; i++)
         {
             assertArrayEquals(keys.apply(i), get(machine.table, keys.apply(i)));
         }
-        return machine.tables().cache.searchCount - before;
+        return machine.tables().find(1).searchCount - before;
     }
 
     @Test

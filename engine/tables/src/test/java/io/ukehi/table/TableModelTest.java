@@ -81,7 +81,8 @@ class TableModelTest
         limit = Long.MAX_VALUE;
         modelSize = 0;
         snapshot = null;
-        machine = new ScriptedMachine();
+        // With a small capacity, only some of the rows that a snapshot needs get copies.
+        machine = new ScriptedMachine(0 == seed % 2 ? 4000 : Long.MAX_VALUE, ScriptedMachine.NUMBERS);
         calm = new ScriptedMachine();
         try
         {

@@ -102,6 +102,8 @@ class TableSnapshotTest
         machine.fill(0, ROWS, 8);
         final long allocated = machine.allocatedBytes();
         final SnapshotTask task = machine.onTakeSnapshot();
+        // A row that gets a block of another size leaves its old block to the snapshot.
+        machine.fill(0, ROWS, 40);
         machine.fill(0, ROWS, 8);
         final long withKept = machine.allocatedBytes();
         task.close();
@@ -117,6 +119,32 @@ class TableSnapshotTest
         assertEquals(StateMachine.NO_BACKGROUND_WORK, machine.doBackgroundWork(0));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 8 * 1000, Integer.MAX_VALUE})
+    void shouldWriteRowsAsTheyWereWhetherOrNotThereIsRoomForTheirCopies(final int capacity)
+    {
+        try (ScriptedMachine limited = new ScriptedMachine(capacity, 1))
+        {
+            limited.fill(0, 100, 8);
+            for (int length = 9; length < 12; length++)
+            {
+                final List<byte[]> expected = limited.snapshot();
+                final SlicedSnapshot snapshot = new SlicedSnapshot(limited);
+                final long allocated = limited.allocatedBytes();
+                snapshot.writeSlice(200);
+                limited.fill(0, 100, length + 5);
+                limited.fill(0, 100, length);
+                assertEquals(Integer.MAX_VALUE == capacity, allocated == limited.allocatedBytes());
+
+                limited.fill(50, 60, 100);
+                limited.command(() -> remove(limited.table, key(70)));
+                snapshot.complete();
+                assertArrayEquals(expected.toArray(), snapshot.records.toArray());
+                limited.fill(0, 100, length);
+            }
+        }
+    }
+
     /** Long values move many blocks in few commands, so that the abandoned rows are still there. */
     @Test
     void shouldFindTheRowsOfOpenAndAbandonedSnapshotsWhenTheArenaMovesThem()
@@ -128,6 +156,7 @@ class TableSnapshotTest
         for (int i = 0; i < 40; i++)
         {
             final byte[] key = key(i);
+            machine.fill(100 * i, 100 * i + 100, 40);
             machine.fill(100 * i, 100 * i + 100, 4);
             machine.command(() -> put(large, key, new byte[300_000]));
         }

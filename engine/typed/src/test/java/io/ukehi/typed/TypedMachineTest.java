@@ -30,6 +30,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 class TypedMachineTest
 {
@@ -48,6 +49,7 @@ class TypedMachineTest
         final Table<Long, String> events = table(2, Long.class, String.class);
         final Table<String, String> names = table(3, String.class, String.class);
         final Table<Alias, String> aliases = table(4, Alias.class, String.class);
+        final Table<Long, Alias> aliasesByNumber = table(40, Long.class, Alias.class);
         final MessageType<Note> news = messages(1, Note.class);
 
         Scripted()
@@ -338,14 +340,24 @@ class TypedMachineTest
     }
 
     @Test
+    void shouldKeepTheKeyOfARowWhoseValueReadsItsTable()
+    {
+        final Scripted machine = tester.machine(Scripted.class);
+        onAlias = () -> List.of(2L, 3L, 4L).forEach(machine.aliasesByNumber::contains);
+        run((scripted, context) -> scripted.aliasesByNumber.put(1L, new Alias(7)));
+
+        assertEquals(List.of(1L), machine.aliasesByNumber.ascending().stream().map(Row::key).toList());
+    }
+
+    @Test
     void shouldKeepAForeignThreadOutOfTheMachinesBuffers()
     {
         run((machine, context) -> machine.notes.put(new Key("a", 1), new Note("")));
         final Scripted machine = tester.machine(Scripted.class);
+        onAlias = () -> fail("the key is encoded");
         final Throwable failure = CompletableFuture.runAsync(
-            () -> machine.notes.get(new Key("z", 1)), task -> new Thread(task).start()).handle((no, ex) -> ex).join();
-        assertTrue(failure.getCause() instanceof IllegalStateException);
-        assertEquals('a', machine.encoder.key.bytes.getByte(0));
+            () -> machine.aliases.get(new Alias(1)), task -> new Thread(task).start()).handle((no, ex) -> ex).join();
+        assertTrue(failure.getCause() instanceof IllegalStateException, failure::toString);
     }
 
     private static class Echo<R, C> extends TypedMachine<C, Key, R>

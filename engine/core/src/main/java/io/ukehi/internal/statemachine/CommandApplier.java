@@ -73,6 +73,7 @@ public final class CommandApplier
     private final SessionApplier sessionApplier;
     private final Timers timers = new Timers();
     private final Keys keys = new Keys();
+    private final EntryLookahead lookahead;
     private final Supplier<Boolean> isAppliedDuringSnapshot;
 
     /** Fencing token of the last command; never falls. */
@@ -110,8 +111,9 @@ public final class CommandApplier
             stateMachine, cursor, new EngineServices(cursor, sessions, pushes, timers, listener), maxReplyLength);
         this.isAppliedDuringSnapshot = stateMachine::isAppliedDuringSnapshot;
         this.appliedLimits = new AppliedLimits(state, timers, sessions.memory(), keys);
+        this.lookahead = new EntryLookahead(cursor, log.newCursor(), keys, state.services);
         this.sessionApplier = new SessionApplier(
-            sessions, pushes, keys, new KeyApplier(keys, cursor, log.newCursor(), state), cursor, state, listener);
+            sessions, pushes, keys, new KeyApplier(keys, cursor, lookahead, state), cursor, state, listener);
     }
 
     /** Whether a stack frame calls the state machine with a command or a timer. */
@@ -509,7 +511,9 @@ public final class CommandApplier
             }
             else
             {
+                lookahead.beforeEntry();
                 applyEntry(toIndex);
+                lookahead.afterEntry();
             }
             if (isBetweenTimers())
             {

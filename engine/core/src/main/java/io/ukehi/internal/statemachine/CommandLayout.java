@@ -58,15 +58,22 @@ public final class CommandLayout
         return headLength <= length ? headLength : MALFORMED;
     }
 
-    /** A copy of the user's bytes in an entry of any type; null if it has no command. */
-    public static byte[] commandOf(final EntryCursor entry)
+    /** Bytes of the payload of an entry of any type before the user's; {@link #MALFORMED} if it has no command. */
+    static int commandOffset(final EntryCursor entry)
     {
         final int type = entry.type();
         final int head = EntryType.BARE_COMMAND == type ? 0 :
             EntryType.COMMAND == type ? CommandEntryDecoder.BLOCK_LENGTH :
             hasCommand(type) ? headLength(type, entry.buffer(), entry.payloadOffset(), entry.payloadLength()) :
             MALFORMED;
-        if (MALFORMED == head || head > entry.payloadLength())
+        return head <= entry.payloadLength() ? head : MALFORMED;
+    }
+
+    /** A copy of the user's bytes in an entry of any type; null if it has no command. */
+    public static byte[] commandOf(final EntryCursor entry)
+    {
+        final int head = commandOffset(entry);
+        if (MALFORMED == head)
         {
             return null;
         }

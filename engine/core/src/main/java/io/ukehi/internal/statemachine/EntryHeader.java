@@ -20,7 +20,11 @@ public final class EntryHeader implements CommandHeader
 
     void from(final long newSessionId, final long newCorrelationId, final SessionState newSession)
     {
-        session = newSession;
+        if (session != newSession)
+        {
+            // The garbage collector makes the store cost more than the comparison.
+            session = newSession;
+        }
         sessionId = newSessionId;
         correlationId = newCorrelationId;
     }

@@ -1,10 +1,11 @@
 package io.ukehi.internal.statemachine;
 
+import io.ukehi.internal.observe.Lookahead;
 import io.ukehi.statemachine.Services;
 import org.agrona.DirectBuffer;
 
 /** The engine's services, for a tool that stands between them and a state machine. */
-public class ForwardingServices implements Services
+public class ForwardingServices implements Services, Lookahead.Host
 {
     private final Services engine;
 
@@ -59,5 +60,14 @@ public class ForwardingServices implements Services
     public void report(final Throwable problem)
     {
         engine.report(problem);
+    }
+
+    @Override
+    public void lookAheadWith(final Lookahead lookahead)
+    {
+        if (engine instanceof final Lookahead.Host host)
+        {
+            host.lookAheadWith(lookahead);
+        }
     }
 }

@@ -66,6 +66,12 @@ public final class Keys
         return 2 * (limit + maxReplyLength) + limit / 3;
     }
 
+    /** The limit for which the table takes about so many bytes at most. */
+    public static long limitFor(final long memoryLength)
+    {
+        return memoryLength / 7 * 3;
+    }
+
     /** Sets this member's secret for the index, before the first key. */
     public void seed(final long secret)
     {
@@ -204,7 +210,19 @@ public final class Keys
     /** From so many used bytes on, commands with new keys are refused. */
     public long limitOfCommands()
     {
-        return terms.limit() - terms.limit() / 16;
+        return limitOfCommands(terms.limit());
+    }
+
+    /** The same under any limit. */
+    public static long limitOfCommands(final long limit)
+    {
+        return limit - limit / 16;
+    }
+
+    /** Bytes that new keys have counted against the limit, in the entries that this member has applied. */
+    public long addedBytes()
+    {
+        return null == table ? 0 : table.addedBytes;
     }
 
     /** Bytes of native memory that the table takes now. */

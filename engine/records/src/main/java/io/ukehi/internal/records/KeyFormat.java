@@ -1,8 +1,7 @@
 package io.ukehi.internal.records;
 
-import java.nio.ByteOrder;
+import io.ukehi.internal.bounded.Memory;
 import java.util.UUID;
-import org.agrona.MutableDirectBuffer;
 
 /**
  * Builds the coders of a key, whose bytes have the order of the values. Numbers have a fixed length, the highest byte
@@ -13,9 +12,6 @@ final class KeyFormat
 {
     private static final int ESCAPED_ZERO = 0x00FF;
     private static final int END = 0x0000;
-    /** A longer text takes the usual way, which also checks the limit of a value. */
-    private static final int MAX_PLAIN_LENGTH = 256;
-
     private KeyFormat()
     {
     }
@@ -37,35 +33,24 @@ final class KeyFormat
         };
     }
 
-    /** Writes a key that is one long, with the bytes of its coder. Returns the length. */
-    static int putLong(final long key, final MutableDirectBuffer buffer, final int offset)
+    /** As {@link Format#putPlainKey}. */
+    static int putPlain(final String text, final byte[] target)
     {
-        buffer.putLong(offset, key ^ Long.MIN_VALUE, ByteOrder.BIG_ENDIAN);
-        return Long.BYTES;
-    }
-
-    /** Whether a text is short, and each of its characters is one byte of a key. */
-    static boolean isPlain(final String text)
-    {
-        if (text.length() > MAX_PLAIN_LENGTH)
+        final int length = text.length();
+        if (length > target.length - Short.BYTES - Long.BYTES)
         {
-            return false;
+            return Format.NOT_PLAIN;
         }
         int allBits = 0;
-        for (int i = 0; i < text.length(); i++)
+        for (int i = 0; i != length; i++)
         {
+            final char c = text.charAt(i);
             // Subtracting 1 also rules out a zero, which needs an escape.
-            allBits |= text.charAt(i) | text.charAt(i) - 1;
+            allBits |= c | c - 1;
+            target[i] = (byte)c;
         }
-        return 0 == allBits >>> 7;
-    }
-
-    /** Writes a key that is one {@linkplain #isPlain plain} text, with the bytes of its coder. Returns the length. */
-    static int putPlain(final String text, final MutableDirectBuffer buffer, final int offset)
-    {
-        // The end comes first, so that a buffer without room stays as it is.
-        buffer.putShort(offset + text.length(), (short)END);
-        return buffer.putStringWithoutLengthAscii(offset, text) + Short.BYTES;
+        Memory.putWord(target, length, END);
+        return 0 == allBits >>> 7 ? length + Short.BYTES : Format.NOT_PLAIN;
     }
 
     private static Coder ofRecord(final Shape.RecordOf shape, final String path)

@@ -1,27 +1,24 @@
 package io.ukehi.internal.records;
 
-import io.ukehi.internal.bounded.ShortCopy;
+import io.ukehi.internal.bounded.Memory;
 import io.ukehi.internal.os.PerThread;
 import java.util.Arrays;
 import java.util.function.ObjIntConsumer;
 import org.agrona.BitUtil;
-import org.agrona.MutableDirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
-
-import static java.nio.ByteOrder.BIG_ENDIAN;
 
 /**
  * The bytes of one value that is being encoded. It enforces the same limits as {@link Input}. The bytes gather in an
  * array of the thread, where records can still shrink and move, and reach the caller's buffer in one copy.
  */
-final class Output
+public final class Output
 {
     private static final PerThread<Output> OWN = new PerThread<>(Output::new);
     /** The defaults at the end of a record are written first, and taken back later. */
     private static final int MAX_CAPACITY = Limits.MAX_LENGTH + Limits.MAX_COMPONENTS * Long.BYTES;
 
-    private byte[] bytes = new byte[Limits.FIRST_ARRAY_LENGTH];
-    private final UnsafeBuffer view = new UnsafeBuffer(bytes);
+    private final Thread thread = Thread.currentThread();
+    /** It has a word to spare after the claimed bytes. */
+    private byte[] bytes = new byte[Limits.FIRST_ARRAY_LENGTH + Long.BYTES];
     private int position;
     /** The end of the last component that is not its default. */
     private int kept;
@@ -33,13 +30,18 @@ final class Output
     /** Gets the components of later versions that have values; null if nobody asks. */
     ObjIntConsumer<String> onOmitted;
 
-    static Output open(final int version)
+    /** @param known what this method has returned earlier, perhaps on another thread; or null. */
+    public static Output ofThread(final Output known)
     {
-        final Output own = OWN.get();
-        // The accessor of a record may itself use a codec.
-        final Output out = own.isOpen ? new Output() : own;
+        return null != known && Thread.currentThread() == known.thread ? known : OWN.get();
+    }
+
+    /** Begins a value in this output of the thread, or in a new one if the accessor of a record uses a codec. */
+    Output open(final int newVersion)
+    {
+        final Output out = isOpen ? new Output() : this;
         out.position = 0;
-        out.version = version;
+        out.version = newVersion;
         out.depth = 0;
         out.elements = 0;
         out.records = 0;
@@ -47,26 +49,50 @@ final class Output
         return out;
     }
 
-    /** Returns the length. */
-    int copyTo(final MutableDirectBuffer buffer, final int offset)
+    /** Returns the output that has the whole value, until the thread encodes the next one. */
+    Output end()
     {
         if (position > Limits.MAX_LENGTH)
         {
             throw tooLong();
         }
-        ShortCopy.copy(view, 0, buffer, offset, position);
-        return position;
+        if (!isTooLongToKeep())
+        {
+            return this;
+        }
+        final Output result = new Output();
+        result.bytes = bytes;
+        result.position = position;
+        return result;
     }
 
     void close()
     {
         isOpen = false;
-        onOmitted = null;
-        if (bytes.length > Limits.KEPT_ARRAY_LENGTH)
+        if (null != onOmitted)
         {
-            bytes = new byte[Limits.FIRST_ARRAY_LENGTH];
-            view.wrap(bytes);
+            onOmitted = null;
         }
+        if (isTooLongToKeep())
+        {
+            bytes = new byte[Limits.FIRST_ARRAY_LENGTH + Long.BYTES];
+        }
+    }
+
+    private boolean isTooLongToKeep()
+    {
+        return bytes.length > Limits.KEPT_ARRAY_LENGTH + Long.BYTES;
+    }
+
+    /** The value lies at the beginning of this array. */
+    public byte[] bytes()
+    {
+        return bytes;
+    }
+
+    public int length()
+    {
+        return position;
     }
 
     int version()
@@ -110,7 +136,7 @@ final class Output
 
     void putLong(final long value)
     {
-        view.putLong(claim(Long.BYTES), value, BIG_ENDIAN);
+        putFixed(value, Long.BYTES);
     }
 
     void putSigned(final long value)
@@ -126,7 +152,16 @@ final class Output
         }
         else
         {
-            putVarint(claim(varintLength(value)), value);
+            final int length = Varints.lengthFor(value);
+            final int index = claim(length);
+            if (length <= Long.BYTES)
+            {
+                Memory.putWord(bytes, index, Varints.wordFor(value, length));
+            }
+            else
+            {
+                putVarint(index, value);
+            }
         }
     }
 
@@ -143,7 +178,7 @@ final class Output
         final int start = claim(length);
         final byte[] target = bytes;
         int allBits = 0;
-        for (int i = 0; i < length; i++)
+        for (int i = 0; i != length; i++)
         {
             final char c = text.charAt(from + i);
             allBits |= c;
@@ -199,7 +234,7 @@ final class Output
         final int length = position - content;
         if (length > Byte.MAX_VALUE)
         {
-            final int shift = varintLength(length) - 1;
+            final int shift = Varints.lengthFor(length) - 1;
             claim(shift);
             System.arraycopy(bytes, content, bytes, content + shift, length);
             putVarint(lengthIndex, length);
@@ -239,18 +274,11 @@ final class Output
         endLength(lengthIndex);
     }
 
-    private void putFixed(final long value, final int length)
+    /** Writes the lowest one to eight bytes of a number, the highest of them first. */
+    void putFixed(final long value, final int length)
     {
         final int index = claim(length);
-        for (int i = 0; i < length; i++)
-        {
-            bytes[index + i] = (byte)(value >> Byte.SIZE * (length - 1 - i));
-        }
-    }
-
-    private static int varintLength(final long value)
-    {
-        return (Long.SIZE + 6 - Long.numberOfLeadingZeros(value | 1)) / 7;
+        Memory.putWord(bytes, index, Long.reverseBytes(value << -length * Byte.SIZE));
     }
 
     private void putVarint(final int firstIndex, final long value)
@@ -269,7 +297,7 @@ final class Output
     private int claim(final int length)
     {
         final int index = position;
-        if (length > bytes.length - index)
+        if (length > bytes.length - Long.BYTES - index)
         {
             grow(length);
         }
@@ -283,8 +311,8 @@ final class Output
         {
             throw tooLong();
         }
-        bytes = Arrays.copyOf(bytes, Math.min(MAX_CAPACITY, BitUtil.findNextPositivePowerOfTwo(position + length)));
-        view.wrap(bytes);
+        bytes = Arrays.copyOf(
+            bytes, Math.min(MAX_CAPACITY, BitUtil.findNextPositivePowerOfTwo(position + length)) + Long.BYTES);
     }
 
     private static Fault tooLong()

@@ -11,6 +11,9 @@ final class PlainCoders
 {
     static final int MAX_NANOS = 999_999_999;
 
+    /** A long can have each number with so many decimal digits. */
+    private static final int MAX_LONG_DIGITS = 18;
+
     private PlainCoders()
     {
     }
@@ -197,6 +200,16 @@ final class PlainCoders
         public void write(final Output out, final Object value)
         {
             final BigDecimal decimal = (BigDecimal)value;
+            if (decimal.precision() <= MAX_LONG_DIGITS && Math.abs((long)decimal.scale()) <= Limits.MAX_SCALE)
+            {
+                // An amount of money needs no BigInteger and no array.
+                final long digits = decimal.scaleByPowerOfTen(decimal.scale()).longValue();
+                final int length = 1 + (Long.SIZE - Long.numberOfLeadingZeros(digits ^ digits >> 63)) / Byte.SIZE;
+                out.putSigned(decimal.scale());
+                out.putUnsigned(length);
+                out.putFixed(digits, length);
+                return;
+            }
             final BigInteger unscaled = decimal.unscaledValue();
             if (Math.abs((long)decimal.scale()) > Limits.MAX_SCALE ||
                 unscaled.bitLength() >= Limits.MAX_UNSCALED_LENGTH * Byte.SIZE)

@@ -31,6 +31,12 @@ public final class MemoryRule
         return Math.max(1, bytes / MEBIBYTE) * MEBIBYTE;
     }
 
+    /** The part of a capacity that this process can really hold, because a machine may have no limit of its own. */
+    static long reachable(final long capacity)
+    {
+        return Math.min(capacity, direct() / 2);
+    }
+
     /** Whether blocks of so many bytes fit into twice the capacity of a store, with the gaps between them. */
     public static boolean hasRoom(final long allocatedBytes, final long capacity)
     {
