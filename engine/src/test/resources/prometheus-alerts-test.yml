@@ -123,6 +123,38 @@ tests:
         exp_samples:
           - {labels: '{alertname="UkehiKeysNearlyFull", instance="a"}', value: 1}
           - {labels: '{alertname="UkehiSenderUnused", instance="b"}', value: 1}
+  - name: keys come faster than their room allows at one member, slower at another, and in one burst at a third
+    interval: 15s
+    input_series:
+      - {series: 'ukehi_keys_added_bytes_total{job="pods", instance="a"}', values: 0+30x40}
+      - {series: 'ukehi_keys_added_bytes_total{job="pods", instance="b"}', values: 0+10x40}
+      - {series: 'ukehi_keys_added_bytes_total{job="pods", instance="c"}', values: 0x8 3000x32}
+      - {series: 'ukehi_keys_retention_seconds{job="pods", instance="a"}', values: 3600x40}
+      - {series: 'ukehi_keys_retention_seconds{job="pods", instance="b"}', values: 3600x40}
+      - {series: 'ukehi_keys_retention_seconds{job="pods", instance="c"}', values: 3600x40}
+      - {series: 'ukehi_keys_limit_bytes{job="pods", instance="a"}', values: 3600x40}
+      - {series: 'ukehi_keys_limit_bytes{job="pods", instance="b"}', values: 3600x40}
+      - {series: 'ukehi_keys_limit_bytes{job="pods", instance="c"}', values: 3600x40}
+    promql_expr_test:
+      - expr: count by (alertname, instance, identity, group) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples:
+          - {labels: '{alertname="UkehiKeysWillBeFull", instance="a"}', value: 1}
+      - expr: count by (alertname, instance, identity, group) (ALERTS{alertstate="firing"})
+        eval_time: 3m
+        exp_samples: []
+  - name: a table of keys will be full within minutes
+    interval: 15s
+    input_series:
+      - {series: 'ukehi_keys_added_bytes_total{job="pods", instance="a"}', values: 0+300x8}
+      - {series: 'ukehi_keys_used_bytes{job="pods", instance="a"}', values: 0+300x8}
+      - {series: 'ukehi_keys_retention_seconds{job="pods", instance="a"}', values: 3600x8}
+      - {series: 'ukehi_keys_limit_bytes{job="pods", instance="a"}', values: 3600x8}
+    promql_expr_test:
+      - expr: count by (alertname, instance, identity, group) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples:
+          - {labels: '{alertname="UkehiKeysWillBeFull", instance="a"}', value: 1}
   - name: one member reads its log, another is not upgraded yet, and a learner is behind
     interval: 15s
     input_series:

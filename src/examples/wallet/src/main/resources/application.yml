@@ -3,6 +3,7 @@ ukehi:
   members: 1=localhost:25001:25101,2=localhost:25002:25102,3=localhost:25003:25103
   data-dir: data-${wallet.member-id}
   keys.retention: 24h
+  keys.limit: 256m
   client.message-timeout: 5s
 server:
   address: 127.0.0.1

@@ -86,4 +86,25 @@ class NodeBudgetTest
         context.timerLimit(10_000_000);
         assertOneWarning(budget(512, 1 << 20, 4_096), "Raise -Xmx");
     }
+
+    @ParameterizedTest
+    @CsvSource({"1024, 1, 32", "2048, 1, 64", "8192, 1, 512", "8100, 1, 512", "24000, 1, 2048", "24000, 4, 512",
+        "4000000, 1, 2048"})
+    void shouldGiveRequestKeysTheMemoryThatIsLeft(final long memoryMib, final int groups, final long keysMib)
+    {
+        context.groups(groups);
+        final NodeBudget budget = budget(512, memoryMib, 512);
+        assertEquals(keysMib * MIB, budget.keysLimit);
+        assertTrue(memoryMib < 2048 || budget.totalLength() <= memoryMib * MIB);
+
+        context.keysLimit(MIB);
+        assertEquals(MIB, budget(512, memoryMib, 512).keysLimit);
+    }
+
+    @Test
+    void shouldSayHowManyKeysASecondItHasRoomFor()
+    {
+        assertEquals("request keys: room for 1,248 new keys a second, if each takes 112 bytes for 3600 s",
+            budget(512, 8_192, 512).describe().getLast());
+    }
 }

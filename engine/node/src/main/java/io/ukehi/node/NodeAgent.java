@@ -402,6 +402,9 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         counters.stage(NodeCounters.Kind.KEY_BYTES, replica.keys().usedBytes());
         counters.stage(NodeCounters.Kind.KEY_LIMIT, replica.keys().limitOfCommands());
         counters.stage(NodeCounters.Kind.KEY_REFUSED_COUNT, replica.keys().refusedCount());
+        counters.stage(NodeCounters.Kind.KEY_ADDED_BYTES, replica.keys().addedBytes());
+        counters.stage(NodeCounters.Kind.KEY_RETENTION_SECONDS,
+            TimeUnit.NANOSECONDS.toSeconds(replica.keys().terms().retentionNs()));
         counters.stage(NodeCounters.Kind.SENDER_COUNT, replica.sessions().senders().count());
         counters.stage(NodeCounters.Kind.SENDER_IDLE_SECONDS,
             TimeUnit.NANOSECONDS.toSeconds(replica.sessions().senders().longestIdleNs(replica.appliedClusterTimeNs())));

@@ -3,12 +3,14 @@ package io.ukehi.node;
 import io.ukehi.internal.aeron.SharedMemory;
 import io.ukehi.internal.aeron.stream.ClientStreams;
 import io.ukehi.internal.bounded.BufferPool;
+import io.ukehi.internal.bounded.StateMemory;
 import io.ukehi.internal.connection.MessageSender;
 import io.ukehi.internal.connection.TermLengths;
 import io.ukehi.internal.os.MachineLimits;
 import io.ukehi.internal.replica.BackupStream;
 import io.ukehi.internal.replica.ReplicaLimits;
 import io.ukehi.internal.replica.Streams;
+import io.ukehi.internal.settings.KeyRoom;
 import io.ukehi.internal.shm.DriverDirectory;
 import io.ukehi.internal.statemachine.Keys;
 import io.ukehi.internal.statemachine.Pushes;
@@ -18,6 +20,7 @@ import io.ukehi.internal.transport.ClientFrontendConfig;
 import io.ukehi.statemachine.Services;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.agrona.ErrorHandler;
 
 /**
@@ -65,6 +68,12 @@ final class NodeBudget
      */
     private static final int MAX_TERM_LENGTH = 64 * 1024 * 1024;
 
+    /**
+     * For all groups. A container without a limit sees the memory of its whole host, which is not its own. And all
+     * members have the same keys, so they would run out together.
+     */
+    private static final long MAX_DEFAULT_KEYS_LIMIT = 2048 * MIB;
+
     /** On a large machine, clients may use this much shared memory, however few clients the settings allow. */
     private static final long AMPLE_STREAMS_LENGTH = 1024 * MIB;
 
@@ -107,14 +116,16 @@ final class NodeBudget
         this.context = context;
         this.machine = machine;
         final long heap = machine.heap / context.groups();
-        keysLimit = 0 != context.keysLimit() ? context.keysLimit() : Math.max(1, heap / 16 / MIB) * MIB;
         final ClientFrontendConfig frontend = context.parts.frontendConfig();
 
         final boolean isExternal = DriverMode.EXTERNAL == context.driverMode();
         final long lengthPerPeer = context.groups() * context.parts.peersContext().lengthPerPeer();
         driverLength = isExternal ? 0 : SharedMemory.driverLength(context.groups() * context.sessionLimit());
         membersLength = isExternal ? 0 : SharedMemory.membersLength(context.parts.driverSettings(), lengthPerPeer);
-        streamsLength = isExternal ? 0 : streamsLength(frontend, lengthPerPeer);
+        final long leastKeysLimit = 0 != context.keysLimit() ? context.keysLimit() : Math.max(1, heap / 16 / MIB) * MIB;
+        final long spare = machine.memory - lengthWithoutClients(leastKeysLimit);
+        keysLimit = 0 != context.keysLimit() ? leastKeysLimit : Math.max(leastKeysLimit, keysLimitIn(spare));
+        streamsLength = isExternal ? 0 : streamsLength(frontend, lengthPerPeer, spare);
         final long byStreams = isExternal ? Long.MAX_VALUE : ClientStreams.placesIn(streamsLength) / context.groups();
         clients = Math.clamp(Math.min(heap / 4 / CLIENT_LENGTH, byStreams), 1, context.sessionLimit());
 
@@ -127,13 +138,25 @@ final class NodeBudget
         subscriberPoolLength = poolLength(rest, RECORD_OVERHEAD + longestMessage());
     }
 
+    /**
+     * The keys get up to a quarter of the memory that nothing else needs, and the clients' streams up to a half. The
+     * limit is a power of two, so that similar machines have the same one.
+     */
+    private long keysLimitIn(final long spare)
+    {
+        // A state machine that names no capacity may still fill the direct memory, by default as much as the heap.
+        final long unplanned = Long.MAX_VALUE == context.stateMachine().stateCapacity() ? machine.heap : 0;
+        final long limit = Math.min(MAX_DEFAULT_KEYS_LIMIT, Keys.limitFor(Math.max(0, spare - unplanned) / 4));
+        return Long.MAX_VALUE == machine.memory ? 0 : Long.highestOneBit(limit / context.groups());
+    }
+
     /** A pool holds at least two long messages, so that one slow client does not hold up all others. */
     private static long poolLength(final long heap, final int longestMessage)
     {
         return Math.max(heap / 40, 2L * BufferPool.capacityFor(longestMessage));
     }
 
-    private long streamsLength(final ClientFrontendConfig frontend, final long lengthPerPeer)
+    private long streamsLength(final ClientFrontendConfig frontend, final long lengthPerPeer, final long spare)
     {
         final long least = ClientStreams.lengthFor(context.groups());
         if (0 != context.sharedMemoryLimit())
@@ -143,7 +166,7 @@ final class NodeBudget
         final long free = machine.sharedFree - driverLength - membersLength;
         // A member that restarts has its old and its new streams for some seconds.
         final long byDirectory = free - (0 == membersLength ? free / 16 : Math.min(lengthPerPeer, free / 4));
-        final long byMemory = Math.max(SharedMemory.CLIENTS_LENGTH, (machine.memory - lengthWithoutClients()) / 2);
+        final long byMemory = Math.max(SharedMemory.CLIENTS_LENGTH, spare / 2);
         final long releasedLength = TermLengths.streamLength(TermLengths.LONG) +
             TermLengths.streamLength(frontend.responseTermLength(false));
         final long wanted = 2L * context.groups() * context.sessionLimit() * releasedLength;
@@ -210,21 +233,29 @@ final class NodeBudget
         return (long)SEGMENTS_IN_MEMORY * context.segmentLength();
     }
 
-    private long keysLength()
+    /** The store and the tables have a hash index, and the tables also copy rows for a snapshot. */
+    private long indexLength()
     {
-        return Keys.memoryLength(keysLimit, context.maxReplyLength());
+        final long capacity = context.stateMachine().stateCapacity();
+        return Long.MAX_VALUE == capacity ? 0 : StateMemory.cacheLength(capacity) + StateMemory.copiesLength(capacity);
     }
 
-    private long lengthWithoutClients()
+    private long keysLength(final long limit)
     {
-        return machine.heap + context.groups() * (directLength(context) + stateLength() + logLength() + keysLength()) +
-            JVM_LENGTH + driverLength + membersLength;
+        return Keys.memoryLength(limit, context.maxReplyLength());
+    }
+
+    private long lengthWithoutClients(final long limitOfKeys)
+    {
+        final long ofGroup =
+            directLength(context) + stateLength() + indexLength() + logLength() + keysLength(limitOfKeys);
+        return machine.heap + context.groups() * ofGroup + JVM_LENGTH + driverLength + membersLength;
     }
 
     /** Most memory that the process takes. */
     long totalLength()
     {
-        return lengthWithoutClients() + streamsLength;
+        return lengthWithoutClients(keysLimit) + streamsLength;
     }
 
     /** Null with an external media driver. */
@@ -250,13 +281,15 @@ final class NodeBudget
             (heapLength() < heap ? ", and the rest is the state machine's" : ""),
             "direct memory" + each + ": " + mib(directLength(context) + stateLength()) + " MiB (queues " +
             mib(directLength(context)) + ", state " + mib(stateLength()) + "), and beside it " + mib(logLength()) +
-                " MiB for the log and up to " + mib(keysLength()) + " MiB for " + mib(keysLimit) +
-                " MiB of request keys",
+                " MiB for the log, up to " + mib(indexLength()) + " MiB for the state's index and copies, and up to " +
+                mib(keysLength(keysLimit)) + " MiB for " + mib(keysLimit) + " MiB of request keys",
             0 == streamsLength ? "shared memory: the external media driver decides" :
             "shared memory: " + mib(sharedLength()) + " MiB (media driver " + mib(driverLength) + ", members " +
             mib(membersLength) + ", clients " + mib(streamsLength) + ")",
             "TCP ports: at most " + TcpLimits.MACHINE.threads(true, true) + " threads and " +
-            TcpLimits.MACHINE.descriptors(true, true) + " descriptors");
+            TcpLimits.MACHINE.descriptors(true, true) + " descriptors",
+            "request keys" + each + ": room for " + KeyRoom.describe(Keys.limitOfCommands(keysLimit),
+            TimeUnit.NANOSECONDS.toSeconds(context.keysRetentionNs()), KeyRoom.USUAL_KEY_LENGTH));
     }
 
     private String clientsText()

@@ -614,7 +614,9 @@ public final class NodeContext
 
     /**
      * The bytes of request keys for which this member has memory. A key takes about 70 bytes beside its own bytes and
-     * its reply. With 0, the limit is a sixteenth of the size of the group's heap, but the keys are not on the heap.
+     * its reply. With 0, the keys may take up to a quarter of the machine's or container's memory that the member does
+     * not plan for anything else. The limit is then at most 2 GiB for all groups, unless a sixteenth of the heap is
+     * more. The keys are not on the heap.
      * The members' limit begins as the lowest value. It rises when all have more, and falls when none has that much.
      */
     public NodeContext keysLimit(final long value)

@@ -199,7 +199,13 @@ public final class NodeCounters implements AutoCloseable
         REPLACED,
 
         /** 1 if this member has started, and does not count until the other voters have confirmed its data. */
-        AWAITING_VOTERS;
+        AWAITING_VOTERS,
+
+        /** Bytes of the new request keys in the entries applied since the start. */
+        KEY_ADDED_BYTES,
+
+        /** Seconds for which the cluster keeps a request key; 0 until the members have agreed on keys. */
+        KEY_RETENTION_SECONDS;
 
         /** The name in the label of the Aeron counter. */
         String label()
@@ -363,8 +369,8 @@ public final class NodeCounters implements AutoCloseable
                 "ukehi_catch_up_seconds", "Estimated time until the member has caught up; -1 if unknown", value);
             case CHECKED_INDEX, DIFFERENT_INDEX, UNDECIDED_INDEX, STATE_DIFFERENCE_COUNT, REPLY_DIFFERENCE_COUNT,
                 FAILED_COUNT -> addOfChecks(kind, value, to);
-            case KEY_COUNT, KEY_BYTES, KEY_LIMIT, KEY_REFUSED_COUNT, SENDER_COUNT, SENDER_IDLE_SECONDS ->
-                addOfKeysAndSenders(kind, value, to);
+            case KEY_COUNT, KEY_BYTES, KEY_LIMIT, KEY_REFUSED_COUNT, KEY_ADDED_BYTES, KEY_RETENTION_SECONDS,
+                SENDER_COUNT, SENDER_IDLE_SECONDS -> addOfKeysAndSenders(kind, value, to);
             case RULES_VERSION, RULES_VERSION_HELD, LOWEST_RULES_VERSION, HIGHEST_RULES_VERSION ->
                 addOfVersions(kind, value, to);
             case VOTER_COUNT, UP_TO_DATE_VOTERS, SPARE_VOTERS, CUT_OFF_ID, REPLACED, AWAITING_VOTERS ->
@@ -436,6 +442,9 @@ public final class NodeCounters implements AutoCloseable
                 "Bytes at which commands with new request keys are refused; 0 until the members have agreed", value);
             case KEY_REFUSED_COUNT -> to.counter(
                 "ukehi_keys_refused", "New request keys that were refused because the table was full", value);
+            case KEY_ADDED_BYTES -> to.counter("ukehi_keys_added_bytes", "Bytes of new request keys", value);
+            case KEY_RETENTION_SECONDS -> to.gauge("ukehi_keys_retention_seconds",
+                "Time for which the cluster keeps a request key; 0 until the members have agreed", value);
             case SENDER_COUNT -> to.gauge("ukehi_senders", "Names of senders", value);
             default -> to.gauge(
                 "ukehi_senders_idle_seconds", "Longest time for which a sender's name has had no session", value);

@@ -14,6 +14,7 @@ import io.ukehi.internal.cli.common.Output;
 import io.ukehi.internal.client.ClientEndpoint;
 import io.ukehi.internal.client.ClusterIdentities;
 import io.ukehi.internal.http.StatusRequest;
+import io.ukehi.internal.settings.KeyRoom;
 import io.ukehi.raft.MemberState;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -50,12 +51,13 @@ final class HttpStatus
      * @param plain      what it says about plain datagrams; null unless it has security and takes them.
      * @param certificate what it says about its certificate; null without security, and for 0.3.0 or before.
      * @param clockOffsetSeconds how far the members' clocks are ahead of cluster time; 0 for 0.5.0 or before.
+     * @param keys what it says about its request keys; null if it has none, and for 0.5.0 or before.
      * @param certificateEnd when that certificate or one of its issuers expires, in ISO 8601; null in the same cases.
      */
     record Answer(
         InetSocketAddress address, String prefix, int groupId, int groupCount, MemberStatus status, boolean isDiskFull,
         long leaderCommitIndex, String plain, String certificate, String certificateEnd, boolean isCertificateRefused,
-        ArchiveStatus archive, double clockOffsetSeconds)
+        ArchiveStatus archive, double clockOffsetSeconds, String keys)
     {
     }
 
@@ -83,6 +85,17 @@ final class HttpStatus
         return answers.stream().map(CompletableFuture::join).collect(Collectors.toList());
     }
 
+    private static String keysOf(final JSONObject status)
+    {
+        final long count = status.optLong("keyCount");
+        final long bytes = status.optLong("keyBytes");
+        final long limit = status.optLong("keyLimit");
+        final long retentionSeconds = status.optLong("keyRetentionSeconds");
+        return 0 == count || 0 == limit || 0 == retentionSeconds ? null : "has used " + 100 * bytes / limit +
+            " % of the room for request keys, which lasts for " +
+            KeyRoom.describe(limit, retentionSeconds, bytes / count);
+    }
+
     private static Answer ask(
         final ClientContext context,
         final LocalMember local,
@@ -102,7 +115,7 @@ final class HttpStatus
                 status.values.optBoolean("isDiskFull"), status.values.optLong("leaderCommitIndex"), status.plain(),
                 status.values.optString("certificate", null), status.values.optString("certificateEnd", null),
                 status.values.optBoolean("isCertificateRefused"), ArchiveStatus.of(status.values),
-                status.values.optDouble("clockOffsetSeconds", 0));
+                status.values.optDouble("clockOffsetSeconds", 0), keysOf(status.values));
         }
         catch (final IOException | RuntimeException ignore)
         {

@@ -55,6 +55,7 @@ final class StatusSource implements AutoCloseable
             return answers.stream().flatMap(answer -> Stream.of(
                 answer.isDiskFull() ? "has a full disk: make room for its data directory" : null, answer.plain(),
                 answer.certificate(), null == answer.archive() ? null : answer.archive().note(),
+                answer.status().nodeId() == status.leaderId() ? answer.keys() : null,
                 answer.status().nodeId() != status.leaderId() || Math.abs(answer.clockOffsetSeconds()) < 1 ? null :
                 "finds that " + ClusterTimeText.describe(answer.clockOffsetSeconds()))
                 .filter(Objects::nonNull).map(note -> String.format("%6d  %s", answer.status().nodeId(), note)))
