@@ -160,7 +160,7 @@ final class ConfigurationChange
     /**
      * The configuration with the log ids that members have sent. From then on the cluster recognizes a member that has
      * lost its log and returns with another one. Information from before the present configuration does not count,
-     * because the member may have been removed and added again on another machine.
+     * also if it arrives late, because the member may have been removed and added again on another machine.
      */
     private Configuration named(final Configuration current)
     {
@@ -171,7 +171,7 @@ final class ConfigurationChange
         {
             final int id = current.members()[i];
             final Peer peer = state.peers.of(id);
-            final boolean isSaidNow = state.isPresent(peer) && 0 == peer.otherRunId &&
+            final boolean isSaidNow = state.isPresent(peer) && 0 == peer.otherRunId && peer.isSaidAsMember &&
                 peer.membersIndex == state.membership.index();
             final long logId = id == state.nodeId ? state.config.logId :
                 isSaidNow ? peer.logId : Configuration.NO_LOG;

@@ -91,6 +91,8 @@ final class Introductions
         compareReleases(peer);
         final boolean hasRunIds = ClusterVersion.knowsIdentity(peer.protocol);
         final boolean knowsThisRun = !hasRunIds || introduction.knownRunId == state.config.runId;
+        peer.isSaidAsMember =
+            !hasRunIds || 0 == peer.addedSentCount || knowsThisRun && introduction.heardCount > peer.addedSentCount;
         if (state.roundTrips.onIntroduction(peer.id, introduction, knowsThisRun, state.nowNs()))
         {
             compareClocks(peer, introduction);

@@ -23,6 +23,9 @@ final class Peer
     /** Introductions sent to this member id, and the highest count heard of the run that is known. */
     long sentCount;
     long heardCount;
+    /** Whether the id is in the configuration, and {@link #sentCount} when it was added last. */
+    boolean isMember;
+    long addedSentCount;
     /**
      * Another run id with the same member id, 0 if there is none, and the number of introductions sent before it
      * appeared.
@@ -43,6 +46,8 @@ final class Peer
     boolean isNew;
     int protocol = ClusterVersion.UNKNOWN;
     long logId;
+    /** Whether it was sent after the member was added. An earlier one may come from a removed node with this id. */
+    boolean isSaidAsMember;
     /** Index of the configuration that was in force here at that time. */
     long membersIndex;
     long membersDigest;

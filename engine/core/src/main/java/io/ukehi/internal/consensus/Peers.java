@@ -30,11 +30,22 @@ final class Peers
         if (null == peer)
         {
             peer = new Peer(id);
+            peer.isMember = membership.current().isMember(id);
             peer.runId = memory.runIdOf(id);
             peer.number = memory.runNumberOf(id);
             peers.put(id, peer);
         }
         return peer;
+    }
+
+    /** Another configuration is in force. */
+    void onMembers()
+    {
+        for (final Peer peer : peers.values())
+        {
+            peer.addedSentCount = peer.isMember ? peer.addedSentCount : peer.sentCount;
+            peer.isMember = membership.current().isMember(peer.id);
+        }
     }
 
     /**

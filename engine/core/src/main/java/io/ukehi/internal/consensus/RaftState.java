@@ -172,6 +172,7 @@ final class RaftState
     /** Tells the surrounding node who the members are now. */
     void announceMembers()
     {
+        peers.onMembers();
         events.onConfiguration(membership.current(), membership.index());
     }
 

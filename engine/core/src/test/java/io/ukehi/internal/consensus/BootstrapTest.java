@@ -220,6 +220,36 @@ class BootstrapTest
         assertEquals(IDENTITY, solo.raft.configuration().identity());
     }
 
+    /** Otherwise the node that is added would count as one that has lost its log, and never vote. */
+    @Test
+    void shouldNotNameTheLogOfARemovedMemberAfterItsLateIntroduction()
+    {
+        solo.config.runId = 77;
+        solo.config.logId = 5;
+        solo.holding(1).start(memory);
+        solo.introduce(2, 0);
+        final Introduction late = solo.introduce(3, 0);
+        late.heardCount = 1;
+        solo.lead();
+        commitAll();
+        assertEquals(13, solo.raft.configuration().logId(3));
+        solo.raft.reconfigure(solo.raft.configuration().minus(3));
+        commitAll();
+        solo.raft.reconfigure(solo.raft.configuration().plusLearner(3, "host3:9001"));
+        commitAll();
+
+        solo.raft.onIntroduction(3, late);
+        commitAll();
+        assertTrue(solo.raft.configuration().isMember(3));
+        assertEquals(Configuration.NO_LOG, solo.raft.configuration().logId(3));
+
+        solo.raft.introduce(3);
+        late.heardCount = solo.raft.state.peers.of(3).sentCount;
+        solo.raft.onIntroduction(3, late);
+        commitAll();
+        assertEquals(13, solo.raft.configuration().logId(3), "it has answered as a member");
+    }
+
     private void commitAll()
     {
         for (int i = 0; i < 4; i++)
