@@ -136,11 +136,17 @@ final class ProcedureOperator
         final int version = build.version() + 1;
         order(raft -> raft.rules().hold(), Configuration::isRulesHeld, "the version is held");
         rollOut(build.withVersion(version));
-        if (world.members.stream().anyMatch(member -> member.mayDiffer))
+        do
         {
-            settle();
+            // The leader refuses while a member is stopped, and advises to remove it.
+            if (world.members.stream().anyMatch(member -> member.mayDiffer))
+            {
+                settle();
+            }
+            order(raft -> raft.rules().raise(version), now -> version == now.rulesVersion() ||
+                world.members.stream().anyMatch(member -> member.needsReplacement), "the version is raised");
         }
-        order(raft -> raft.rules().raise(version), now -> version == now.rulesVersion(), "the version is raised");
+        while (version != world.settledMembers().rulesVersion());
         holders.loadSteps += 20;
         world.onUsed(Feature.VERSIONS);
     }
