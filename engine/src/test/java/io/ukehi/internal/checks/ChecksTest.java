@@ -393,6 +393,29 @@ class ChecksTest extends ThreeMembers
         assertAllHave(3);
     }
 
+    /** Any member may have archived a snapshot of the old state, and a restore begins with the newest one. */
+    @Test
+    void shouldTakeTheSnapshotOfAnAcceptedDifferenceAfterAllThatTheOldBuildHasApplied()
+    {
+        begin(Build::new);
+        final long index = send("pay");
+        final long oldIndex = one.replica.appliedIndex();
+        all.forEach(member -> member.accept = index + "-" + oldIndex);
+        restartAll(() -> new Build().fee("2"));
+        assertAllHave(1);
+        all.forEach(member -> assertTrue(member.replica.snapshotIndex() > oldIndex));
+    }
+
+    @Test
+    void shouldConfirmNoStateDuringADispute()
+    {
+        begin(new Build(), new Build().fee("2"), new Build().fee("3"));
+        send("pay");
+        all.forEach(member -> assertFalse(member.replica.checks().isConfirmed()));
+        restartAll(Build::new);
+        all.forEach(member -> assertTrue(member.replica.checks().isConfirmed()));
+    }
+
     @Test
     void shouldKeepTheWayBackWhenOnlyOneMemberAcceptsADifference()
     {

@@ -26,7 +26,7 @@ public final class ArchiveLink
     public volatile long awaitedIndex;
     /** For how long the archive has lacked an entry up to the {@link #committedIndex}. */
     public volatile long lagNs;
-    /** The member's newest snapshot; null if it has none. */
+    /** The member's newest snapshot; null if it has none, or if a majority may turn out to have another state. */
     public volatile SnapshotManifest snapshot;
     /**
      * The member's build has only shown that it can apply the entries after this one. A restore with that build may

@@ -324,6 +324,12 @@ public final class Checks implements EntryWatcher
         return policy.isOn() && comparison.acceptedIndex > 0 && comparison.settledIndex <= comparison.acceptedIndex;
     }
 
+    /** Whether a majority has had this member's state since its start, as far as checks can tell. */
+    public boolean isConfirmed()
+    {
+        return !isWrong() && !isUnconfirmed() && !isDisputedByCheck() && (!coverState() || settledIndex() > 0);
+    }
+
     /** Whether the member waits for a majority to decide about a failed call. */
     public boolean isWaitingForMajority()
     {

@@ -94,7 +94,7 @@ final class ArchiveFeed
         link.hasLeader = RaftListener.NO_LEADER != replica.raft().leaderId();
         link.isRehearsal = Rehearsal.is(replica.raft().clusterIdentity());
         link.identity = link.isRehearsal ? 0 : replica.raft().clusterIdentity();
-        link.snapshot = replica.snapshots.store.newest();
+        link.snapshot = replica.checks().isConfirmed() ? replica.snapshots.store.newest() : null;
         link.provenFromIndex = replica.snapshots.provenFromIndex;
         link.lagNs = measureLag(index, nowNs);
         link.committedIndex = index;

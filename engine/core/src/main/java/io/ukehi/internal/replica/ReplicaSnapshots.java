@@ -5,6 +5,7 @@ import io.ukehi.internal.checks.Checks;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.raft.ClusterVersion;
 import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.raft.RaftListener;
 import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.snapshot.SnapshotInput;
 import io.ukehi.internal.snapshot.SnapshotManifest;
@@ -67,6 +68,8 @@ final class ReplicaSnapshots
     boolean isPolicyDefault;
     /** This run has repeated the past only after this entry: it has loaded a snapshot, or accepted a difference. */
     long provenFromIndex;
+    /** Whether a difference was accepted that {@link #provenFromIndex} does not cover yet. */
+    private boolean isAccepting;
     private boolean isOffered = true;
     private boolean isAsked;
     /** Whether this leader has begun to hand over leadership for the snapshot that is due. */
@@ -247,11 +250,25 @@ final class ReplicaSnapshots
         {
             return finish(raft, nowNs);
         }
-        provenFromIndex = checks.pollAccepted() ? applier.appliedIndex() : provenFromIndex;
+        followAccepted(raft);
+        final boolean isHeld = applier.isPaused() || checks.isWrong() || isAccepting && !schedule.isShortOfSpace;
+        return null == output && !isHeld && isDue(raft, nowNs) ? begin(raft, nowNs) : 0;
+    }
+
+    /**
+     * The snapshot after an accepted difference waits for an entry of the present leader. It is then later than each
+     * snapshot that any member has taken of the old state, so a restore from the archive begins with it.
+     */
+    private void followAccepted(final Raft raft)
+    {
+        isAccepting |= checks.pollAccepted();
+        if (isAccepting && RaftListener.NO_LEADER != raft.leaderId() && applier.appliedTerm() == raft.term())
+        {
+            isAccepting = false;
+            provenFromIndex = applier.appliedIndex();
+        }
         // The operator waits for this snapshot, also if the disk was full at the first attempt.
         schedule.isOwed = newestIndex() < provenFromIndex;
-        return null == output && !applier.isPaused() && !checks.isWrong() && isDue(raft, nowNs) ?
-            begin(raft, nowNs) : 0;
     }
 
     boolean isOnlyOnRequest()
