@@ -89,7 +89,9 @@ public record ClusterRestore(List<GroupRestore> groups, Configuration configurat
         {
             return new ClusterRestore(groups, configuration);
         }
-        final String content = groups.stream().map(group -> group.snapshot.index() + "-" + group.snapshot.frameCrc())
+        // All imported states have the same index and no entry, so only their bytes differ.
+        final String content = groups.stream()
+            .map(group -> group.snapshot.index() + "-" + group.snapshot.frameCrc() + "-" + group.snapshot.contentCrc())
             .collect(Collectors.joining(",", Arrays.toString(configuration.members()), ""));
         return new ClusterRestore(groups, withContent(configuration, content, isIdentityGiven, "another state or " +
             "other members. Use the same file and the same --members on all machines, or restore all members again"));
