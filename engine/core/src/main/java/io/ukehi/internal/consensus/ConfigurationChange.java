@@ -171,8 +171,7 @@ final class ConfigurationChange
         {
             final int id = current.members()[i];
             final Peer peer = state.peers.of(id);
-            final boolean isSaidNow = state.isPresent(peer) && 0 == peer.otherRunId && peer.isSaidAsMember &&
-                peer.membersIndex == state.membership.index();
+            final boolean isSaidNow = peer.isSaidAsMember && state.peers.isAlone(peer, state.nowNs());
             final long logId = id == state.nodeId ? state.config.logId :
                 isSaidNow ? peer.logId : Configuration.NO_LOG;
             if (Configuration.NO_LOG == current.logId(id) && Configuration.NO_LOG != logId)

@@ -92,7 +92,7 @@ final class Introductions
         final boolean hasRunIds = ClusterVersion.knowsIdentity(peer.protocol);
         final boolean knowsThisRun = !hasRunIds || introduction.knownRunId == state.config.runId;
         peer.isSaidAsMember =
-            !hasRunIds || 0 == peer.addedSentCount || knowsThisRun && introduction.heardCount > peer.addedSentCount;
+            !hasRunIds || 0 == peer.membersSentCount || knowsThisRun && introduction.heardCount > peer.membersSentCount;
         if (state.roundTrips.onIntroduction(peer.id, introduction, knowsThisRun, state.nowNs()))
         {
             compareClocks(peer, introduction);
@@ -128,7 +128,6 @@ final class Introductions
         peer.protocol = introduction.protocol;
         peer.isNew = introduction.isNew;
         peer.logId = introduction.logId;
-        peer.membersIndex = state.membership.index();
         peer.membersDigest = introduction.membersDigest;
         peer.stateCapacity = introduction.stateCapacity;
         peer.timerCapacity =

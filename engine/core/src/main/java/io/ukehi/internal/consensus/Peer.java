@@ -23,15 +23,15 @@ final class Peer
     /** Introductions sent to this member id, and the highest count heard of the run that is known. */
     long sentCount;
     long heardCount;
-    /** Whether the id is in the configuration, and {@link #sentCount} when it was added last. */
-    boolean isMember;
-    long addedSentCount;
+    /** The {@link #sentCount} when the present configuration came into force. */
+    long membersSentCount;
     /**
      * Another run id with the same member id, 0 if there is none, and the number of introductions sent before it
      * appeared.
      */
     long otherRunId;
     long otherNumber;
+    long otherHeardNs;
     /** Whether its directory has had the known run, or it is in doubt about that run's entries. */
     boolean isOtherSettled;
     long otherSentCount;
@@ -46,10 +46,8 @@ final class Peer
     boolean isNew;
     int protocol = ClusterVersion.UNKNOWN;
     long logId;
-    /** Whether it was sent after the member was added. An earlier one may come from a removed node with this id. */
+    /** Whether it was sent under the present configuration. An earlier one may be from a removed node with this id. */
     boolean isSaidAsMember;
-    /** Index of the configuration that was in force here at that time. */
-    long membersIndex;
     long membersDigest;
     long stateCapacity = Configuration.NO_STATE_LIMIT;
     int timerCapacity;

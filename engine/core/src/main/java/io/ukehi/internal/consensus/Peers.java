@@ -30,7 +30,6 @@ final class Peers
         if (null == peer)
         {
             peer = new Peer(id);
-            peer.isMember = membership.current().isMember(id);
             peer.runId = memory.runIdOf(id);
             peer.number = memory.runNumberOf(id);
             peers.put(id, peer);
@@ -43,8 +42,8 @@ final class Peers
     {
         for (final Peer peer : peers.values())
         {
-            peer.addedSentCount = peer.isMember ? peer.addedSentCount : peer.sentCount;
-            peer.isMember = membership.current().isMember(peer.id);
+            peer.membersSentCount = peer.sentCount;
+            peer.isSaidAsMember = false;
         }
     }
 
@@ -79,6 +78,12 @@ final class Peers
     boolean isPresent(final Peer peer, final long nowNs)
     {
         return peer.isHeard && nowNs - peer.heardNs <= silenceNs;
+    }
+
+    /** Whether the accepted node of a member is present, and no other node with its id is. */
+    boolean isAlone(final Peer peer, final long nowNs)
+    {
+        return isPresent(peer, nowNs) && (0 == peer.otherRunId || nowNs - peer.otherHeardNs > silenceNs);
     }
 
     /**

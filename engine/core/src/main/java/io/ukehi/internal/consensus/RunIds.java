@@ -114,6 +114,7 @@ final class RunIds
             peer.isClaimed = false;
         }
         peer.otherNumber = introduction.runNumber;
+        peer.otherHeardNs = state.nowNs();
         peer.isOtherSettled = introduction.settledRunId == peer.runId;
         peer.otherAddress = introduction.addressText();
         peer.isOtherAlive |= isAnswer(peer, introduction);

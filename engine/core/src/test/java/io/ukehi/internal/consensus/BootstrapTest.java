@@ -250,6 +250,32 @@ class BootstrapTest
         assertEquals(13, solo.raft.configuration().logId(3), "it has answered as a member");
     }
 
+    @Test
+    void shouldNameALogWhenAnotherNodeWithThatIdHasFallenSilent()
+    {
+        solo.config.runId = 77;
+        solo.config.logId = 5;
+        solo.config.introductionIntervalNs = SoloRaft.HEARTBEAT_NS;
+        solo.holding(1).start(memory);
+        solo.introduce(2, 0);
+        final Introduction member = solo.introduce(3, 0);
+        solo.lead();
+        solo.raft.onIntroduction(3, member);
+        solo.raft.onIntroduction(3, solo.introductionOf(3, 9));
+        commitAll();
+        assertEquals(Configuration.NO_LOG, solo.raft.configuration().logId(3));
+
+        for (long ns = 0; ns < 4 * solo.config.introductionIntervalNs; ns += SoloRaft.HEARTBEAT_NS)
+        {
+            solo.pass(SoloRaft.HEARTBEAT_NS);
+            solo.raft.introduce(3);
+            member.heardCount = solo.raft.state.peers.of(3).sentCount;
+            solo.raft.onIntroduction(3, member);
+            commitAll();
+        }
+        assertEquals(13, solo.raft.configuration().logId(3));
+    }
+
     private void commitAll()
     {
         for (int i = 0; i < 4; i++)
