@@ -407,6 +407,17 @@ class ChecksTest extends ThreeMembers
     }
 
     @Test
+    void shouldTakeTheSnapshotOfAnAcceptedDifferenceWithoutChecksToo()
+    {
+        three.intervalNs = 0;
+        begin(Build::new);
+        final long index = send("pay");
+        all.forEach(member -> member.accept = index + "-" + (index + 1));
+        restartAll(() -> new Build().fee("2"));
+        assertTrue(three.replica.snapshotIndex() > index);
+    }
+
+    @Test
     void shouldConfirmNoStateDuringADispute()
     {
         begin(new Build(), new Build().fee("2"), new Build().fee("3"));

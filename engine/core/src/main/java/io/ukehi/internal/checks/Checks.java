@@ -57,6 +57,8 @@ public final class Checks implements EntryWatcher
     private long reachedIndex;
     private long soughtIndex;
     private long leaderIndex;
+    /** The first check that can confirm the loaded snapshot; 0 if none can. */
+    private long loadCheckIndex;
     /** When the commit index last rose, or the disk last had room. */
     private long advancedNs;
     private long lastCommitIndex;
@@ -90,6 +92,8 @@ public final class Checks implements EntryWatcher
     /** The state machine has started. */
     public void start()
     {
+        // A member without checks cannot notice the difference, but its archive needs the new state too.
+        comparison.hasAccepted = !policy.isOn() && !EntryRange.NONE.equals(policy.accepted());
         if (policy.isOn() && digester.findTables())
         {
             trail.keep();
@@ -109,10 +113,8 @@ public final class Checks implements EntryWatcher
         digester.onLoaded(hasDigest);
         comparison.onLoaded(index);
         onEntry(index);
-        if (hasDigest && policy.isOn())
-        {
-            reports.want(index + 1);
-        }
+        loadCheckIndex = hasDigest && policy.isOn() ? index + 1 : 0;
+        reports.want(loadCheckIndex);
     }
 
     public void onCycle(final long newNowNs, final boolean isInReplay, final boolean isDiskShort)
@@ -324,10 +326,10 @@ public final class Checks implements EntryWatcher
         return policy.isOn() && comparison.acceptedIndex > 0 && comparison.settledIndex <= comparison.acceptedIndex;
     }
 
-    /** Whether a majority has had this member's state since its start, as far as checks can tell. */
+    /** Whether no difference is open, and a check has passed the snapshot that this member has loaded. */
     public boolean isConfirmed()
     {
-        return !isWrong() && !isUnconfirmed() && !isDisputedByCheck() && (!coverState() || settledIndex() > 0);
+        return !isWrong() && !isUnconfirmed() && !isDisputed() && (!areAgreed() || settledIndex() >= loadCheckIndex);
     }
 
     /** Whether the member waits for a majority to decide about a failed call. */

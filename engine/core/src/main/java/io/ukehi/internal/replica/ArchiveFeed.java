@@ -142,8 +142,11 @@ final class ArchiveFeed
         }
         else if (wantedAfter >= 0 && replica.snapshotIndex() > wantedAfter)
         {
-            link.wantedAfter = -1;
-            link.hold = replica.holdSnapshot();
+            if (replica.checks().isConfirmed())
+            {
+                link.wantedAfter = -1;
+                link.hold = replica.holdSnapshot();
+            }
         }
         else if (wantedAfter > askedAfter)
         {
