@@ -140,12 +140,13 @@ groups:
           summary: "The table of request keys of {{ $labels.instance }} is {{ $value | humanizePercentage }} full"
           runbook: monitoring.md#alerts
       # The present rate needs more room than there is. A member that replays its log also adds keys quickly, so the rate
-      # must have lasted for five minutes, unless the table would be full within ten.
+      # must have lasted for five minutes, unless the table would be full within ten. A window of three minutes has two
+      # samples with the default scrape interval.
       - alert: UkehiKeysWillBeFull
         expr: >-
-          rate(ukehi_keys_added_bytes_total[1m]) * ukehi_keys_retention_seconds / (ukehi_keys_limit_bytes > 0) > 1
-          and (predict_linear(ukehi_keys_used_bytes[1m], 600) > ukehi_keys_limit_bytes
-          or min_over_time(rate(ukehi_keys_added_bytes_total[1m])[5m:1m]) * ukehi_keys_retention_seconds
+          rate(ukehi_keys_added_bytes_total[3m]) * ukehi_keys_retention_seconds / (ukehi_keys_limit_bytes > 0) > 1
+          and (predict_linear(ukehi_keys_used_bytes[3m], 600) > ukehi_keys_limit_bytes
+          or min_over_time(rate(ukehi_keys_added_bytes_total[3m])[5m:1m]) * ukehi_keys_retention_seconds
           > ukehi_keys_limit_bytes and ukehi_keys_added_bytes_total offset 5m)
         for: 30s
         labels: {severity: warning}

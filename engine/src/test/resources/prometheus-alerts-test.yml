@@ -124,17 +124,17 @@ tests:
           - {labels: '{alertname="UkehiKeysNearlyFull", instance="a"}', value: 1}
           - {labels: '{alertname="UkehiSenderUnused", instance="b"}', value: 1}
   - name: keys come faster than their room allows at one member, slower at another, and in one burst at a third
-    interval: 15s
+    interval: 1m
     input_series:
-      - {series: 'ukehi_keys_added_bytes_total{job="pods", instance="a"}', values: 0+30x40}
-      - {series: 'ukehi_keys_added_bytes_total{job="pods", instance="b"}', values: 0+10x40}
-      - {series: 'ukehi_keys_added_bytes_total{job="pods", instance="c"}', values: 0x8 3000x32}
-      - {series: 'ukehi_keys_retention_seconds{job="pods", instance="a"}', values: 3600x40}
-      - {series: 'ukehi_keys_retention_seconds{job="pods", instance="b"}', values: 3600x40}
-      - {series: 'ukehi_keys_retention_seconds{job="pods", instance="c"}', values: 3600x40}
-      - {series: 'ukehi_keys_limit_bytes{job="pods", instance="a"}', values: 3600x40}
-      - {series: 'ukehi_keys_limit_bytes{job="pods", instance="b"}', values: 3600x40}
-      - {series: 'ukehi_keys_limit_bytes{job="pods", instance="c"}', values: 3600x40}
+      - {series: 'ukehi_keys_added_bytes_total{job="pods", instance="a"}', values: 0+120x10}
+      - {series: 'ukehi_keys_added_bytes_total{job="pods", instance="b"}', values: 0+40x10}
+      - {series: 'ukehi_keys_added_bytes_total{job="pods", instance="c"}', values: 0x2 3000x8}
+      - {series: 'ukehi_keys_retention_seconds{job="pods", instance="a"}', values: 3600x10}
+      - {series: 'ukehi_keys_retention_seconds{job="pods", instance="b"}', values: 3600x10}
+      - {series: 'ukehi_keys_retention_seconds{job="pods", instance="c"}', values: 3600x10}
+      - {series: 'ukehi_keys_limit_bytes{job="pods", instance="a"}', values: 3600x10}
+      - {series: 'ukehi_keys_limit_bytes{job="pods", instance="b"}', values: 3600x10}
+      - {series: 'ukehi_keys_limit_bytes{job="pods", instance="c"}', values: 3600x10}
     promql_expr_test:
       - expr: count by (alertname, instance, identity, group) (ALERTS{alertstate="firing"})
         eval_time: 8m

@@ -102,6 +102,20 @@ class NodeBudgetTest
     }
 
     @Test
+    void shouldLeaveTheStreamsTheMemoryThatTheUserHasGivenThem()
+    {
+        context.sharedMemoryLimit(6_800 * MIB);
+        assertEquals(List.of(), budget(512, 8_192, 8_192).warnings());
+    }
+
+    @Test
+    void shouldNameALimitOfKeysThatDoesNotFit()
+    {
+        context.keysLimit(4_096 * MIB);
+        assertOneWarning(budget(512, 8_192, 512), "lower ukehi.keys.limit");
+    }
+
+    @Test
     void shouldSayHowManyKeysASecondItHasRoomFor()
     {
         assertEquals("request keys: room for 1,248 new keys a second, if each takes 112 bytes for 3600 s",

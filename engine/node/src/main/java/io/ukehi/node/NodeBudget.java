@@ -124,8 +124,8 @@ final class NodeBudget
         membersLength = isExternal ? 0 : SharedMemory.membersLength(context.parts.driverSettings(), lengthPerPeer);
         final long leastKeysLimit = 0 != context.keysLimit() ? context.keysLimit() : Math.max(1, heap / 16 / MIB) * MIB;
         final long spare = machine.memory - lengthWithoutClients(leastKeysLimit);
-        keysLimit = 0 != context.keysLimit() ? leastKeysLimit : Math.max(leastKeysLimit, keysLimitIn(spare));
         streamsLength = isExternal ? 0 : streamsLength(frontend, lengthPerPeer, spare);
+        keysLimit = 0 != context.keysLimit() ? leastKeysLimit : Math.max(leastKeysLimit, keysLimitIn(spare));
         final long byStreams = isExternal ? Long.MAX_VALUE : ClientStreams.placesIn(streamsLength) / context.groups();
         clients = Math.clamp(Math.min(heap / 4 / CLIENT_LENGTH, byStreams), 1, context.sessionLimit());
 
@@ -146,7 +146,10 @@ final class NodeBudget
     {
         // A state machine that names no capacity may still fill the direct memory, by default as much as the heap.
         final long unplanned = Long.MAX_VALUE == context.stateMachine().stateCapacity() ? machine.heap : 0;
-        final long limit = Math.min(MAX_DEFAULT_KEYS_LIMIT, Keys.limitFor(Math.max(0, spare - unplanned) / 4));
+        // A limit of shared memory that the user has set may give the streams more than their half.
+        final long assigned = 0 == context.sharedMemoryLimit() ? 0 : streamsLength;
+        final long length = Math.min((spare - unplanned) / 4, spare - unplanned - assigned);
+        final long limit = Math.min(MAX_DEFAULT_KEYS_LIMIT, Keys.limitFor(Math.max(0, length)));
         return Long.MAX_VALUE == machine.memory ? 0 : Long.highestOneBit(limit / context.groups());
     }
 
@@ -312,6 +315,7 @@ final class NodeBudget
         {
             warnings.add("may take " + mib(totalLength()) + " MiB of memory, and its machine or container has " +
                 mib(machine.memory) + " MiB, so the kernel may kill it under load. Give it more memory, or lower " +
+                (0 != context.keysLimit() ? NodeContext.KEYS_LIMIT_PROP_NAME + ", " : "") +
                 (isLimited ? limit + ", " : "") + "-Xmx and -XX:MaxDirectMemorySize (in UKEHI_JAVA_OPTS)");
         }
         if (isLimited && sharedLength() > machine.sharedFree)
