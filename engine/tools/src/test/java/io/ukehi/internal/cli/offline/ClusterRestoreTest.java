@@ -43,7 +43,7 @@ class ClusterRestoreTest
 
         final Path other = imported("final", 2);
         final String refusal =
-            assertThrows(IllegalArgumentException.class, () -> ClusterRestore.prepare(other, MEMBERS, identity))
+            assertThrows(IllegalStateException.class, () -> ClusterRestore.prepare(other, MEMBERS, identity))
                 .getMessage();
         assertTrue(refusal.contains("another state"), refusal);
     }
