@@ -7,6 +7,7 @@ import io.ukehi.internal.aeron.NetworkException;
 import io.ukehi.internal.aeron.driver.FileDescriptors;
 import io.ukehi.internal.aeron.encryption.DriverSecurity;
 import io.ukehi.internal.aeron.member.NodeDriver;
+import io.ukehi.internal.aeron.member.Patience;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.report.ErrorLog;
 import io.ukehi.internal.transport.AeronFrontendPort;
@@ -131,12 +132,12 @@ final class NodeAeron implements PeerLink, PeerLinkListener
      */
     void awaitListening()
     {
-        final long deadlineNs = clock.nanoTime() + LISTEN_TIMEOUT_NS;
+        final Patience patience = new Patience(LISTEN_TIMEOUT_NS, clock);
         while (!peers.isListening())
         {
             driver.doWork(clock.nanoTime());
             peers.doWork(clock.nanoTime());
-            if (null != ownChannelError || clock.nanoTime() - deadlineNs > 0)
+            if (null != ownChannelError || patience.isOver())
             {
                 throw new NetworkException("cannot listen for peers on " +
                     peersContext.endpoint().address() + ": " + (null == ownChannelError ?

@@ -198,10 +198,10 @@ public final class NodeDriver implements AutoCloseable
             directoryName = own.directoryName();
             return EmbeddedDriver.clientContext(directoryName, threads).driverAgentInvoker(own.invoker());
         }
-        final long deadlineNs = clock.nanoTime() + EXTERNAL_TIMEOUT_NS;
+        final Patience patience = new Patience(EXTERNAL_TIMEOUT_NS, clock);
         for (String absence; null != (absence = NamedDirectory.absence(directoryName));)
         {
-            if (clock.nanoTime() - deadlineNs > 0)
+            if (patience.isOver())
             {
                 throw new NetworkException(absence, null);
             }
