@@ -19,7 +19,9 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -58,6 +60,10 @@ class ClusterProcessTest
         final String text = output.toString(StandardCharsets.UTF_8);
         assertEquals(0, exitCode, text);
         assertTrue(text.contains("SIGKILL to member"), text);
+        for (final String phase : List.of("one in flight", "a second, steady", "a second, from the kill on"))
+        {
+            assertTrue(Pattern.compile(phase + " +[1-9]").matcher(text).find(), text);
+        }
         assertTrue(text.contains("0 acknowledged writes lost"), text);
         assertTrue(text.contains("the digests of all members are equal"), text);
     }

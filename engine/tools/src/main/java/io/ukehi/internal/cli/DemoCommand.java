@@ -9,6 +9,9 @@ import io.ukehi.internal.cli.common.SecondsConverter;
 import io.ukehi.internal.cli.load.FsyncProbe;
 import io.ukehi.internal.cli.load.LoadGenerator;
 import io.ukehi.internal.cli.load.LoadObserver;
+import io.ukehi.internal.cli.load.LoadResult;
+import io.ukehi.internal.cli.load.LoopbackProbe;
+import io.ukehi.internal.cli.trial.DemoLatencies;
 import io.ukehi.internal.cli.trial.DemoLoad;
 import io.ukehi.internal.cli.trial.DemoVerifier;
 import io.ukehi.internal.cli.trial.DemoWrites;
@@ -17,6 +20,7 @@ import io.ukehi.internal.cli.trial.TrialCluster;
 import io.ukehi.internal.shm.DriverDirectory;
 import io.ukehi.log.Durability;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -40,7 +44,7 @@ final class DemoCommand implements Callable<Integer>, LoadObserver
     /** The members share a disk. Without this pause, the fsyncs of all three would keep it busy all the time. */
     private static final String FSYNC_PAUSE = "500us";
     private static final int SEGMENT_LENGTH = 4 * 1024 * 1024;
-    private static final double[] PERCENTILES = {50, 90, 99, 99.9, 99.99, 100};
+    private static final long LONE_NS = TimeUnit.SECONDS.toNanos(2);
     private static final long RESTART_DELAY_NS = TimeUnit.SECONDS.toNanos(2);
     private static final long DRAIN_NS = TimeUnit.SECONDS.toNanos(10);
     /** Writes that are due within this time are sent together. */
@@ -108,9 +112,12 @@ final class DemoCommand implements Callable<Integer>, LoadObserver
     private Output output;
 
     /** Latencies since the last line. */
-    private final Histogram recent = new Histogram(LoadGenerator.LONGEST_NS, 3);
-    private Histogram latencies;
-    private long fsyncNs;
+    private final Histogram recent = DemoLatencies.newHistogram();
+    private DemoLatencies latencies;
+    /** Of all writes of the timed load. */
+    private Histogram timed;
+    /** Writes of the timed load that were due, and that the client has not taken. */
+    private long unsentCount;
     private UkehiClient client;
     private DemoLoad load;
     private TrialCluster cluster;
@@ -120,11 +127,6 @@ final class DemoCommand implements Callable<Integer>, LoadObserver
     private boolean isRestarted;
     private long lineNs;
     private long lineCount;
-    private boolean isTimed;
-    private long acknowledgedNs;
-    /** Longest time without an acknowledgement since the kill. */
-    private long longestGapNs;
-
     @Override
     public Integer call() throws IOException
     {
@@ -147,7 +149,8 @@ final class DemoCommand implements Callable<Integer>, LoadObserver
                 .setting("ukehi.segment.length", SEGMENT_LENGTH)
                 .setting("ukehi.max.command.length", MAX_COMMAND_LENGTH)
                 .setting("ukehi.max.append.length", MAX_COMMAND_LENGTH);
-            fsyncNs = Durability.ASYNC == durability ? 0 : FsyncProbe.medianNs(scratch.path());
+            latencies = new DemoLatencies(
+                Durability.ASYNC == durability ? 0 : FsyncProbe.medianNs(scratch.path()), LoopbackProbe.medianNs());
             return run();
         }
     }
@@ -183,27 +186,59 @@ final class DemoCommand implements Callable<Integer>, LoadObserver
             load = new DemoLoad(client, valueLength);
             System.out.printf("member %d leads %.1f s after the first process was started%n",
                 client.leaderId(), (System.nanoTime() - startNs) / 1e9);
-            if (warmUpSeconds > 0)
-            {
-                System.out.printf("warm-up of %d s: these writes are checked, not timed%n%n", warmUpSeconds);
-            }
-            System.out.printf(
-                "%6s %10s %10s %10s %10s  %s%n", "time", "writes/s", "p50 us", "p99 us", "leader", "term");
+            warmUp();
+            timeLoneWrites();
             drive();
             return verify();
         }
     }
 
-    private void drive() throws IOException
+    private void warmUp()
+    {
+        if (warmUpSeconds > 0)
+        {
+            System.out.printf("warm-up of %d s: these writes are checked, not timed%n", warmUpSeconds);
+            runLoad(LoadObserver.NONE, warmUpSeconds, 0);
+            final long leftOutCount = unsentCount(warmUpSeconds, 0);
+            if (leftOutCount > 0)
+            {
+                System.out.printf("the warm-up has left out %d writes that were late%n", leftOutCount);
+            }
+        }
+    }
+
+    private void timeLoneWrites()
+    {
+        System.out.printf("%d s with one write in flight%n%n", TimeUnit.NANOSECONDS.toSeconds(LONE_NS));
+        latencies.lone.add(
+            load.generator(client.idleStrategy(), LoadObserver.NONE).closedLoop(1, 0, LONE_NS).histogram());
+        load.close();
+    }
+
+    private Histogram runLoad(final LoadObserver observer, final int untimedSeconds, final int timedSeconds)
     {
         final LoadGenerator generator = load
-            .generator(0 == outstanding ? new SleepingIdleStrategy(PAUSE_NS) : client.idleStrategy(), this)
+            .generator(0 == outstanding ? new SleepingIdleStrategy(PAUSE_NS) : client.idleStrategy(), observer)
             .drainNs(DRAIN_NS);
-        final long warmUpNs = TimeUnit.SECONDS.toNanos(warmUpSeconds);
-        final long durationNs = TimeUnit.SECONDS.toNanos(durationSeconds);
-        latencies = (0 == outstanding ? generator.openLoop(rate, warmUpNs, durationNs) :
-            generator.closedLoop(outstanding, warmUpNs, durationNs)).histogram();
+        final long untimedNs = TimeUnit.SECONDS.toNanos(untimedSeconds);
+        final long timedNs = TimeUnit.SECONDS.toNanos(timedSeconds);
+        final LoadResult result = 0 == outstanding ?
+            generator.openLoop(rate, untimedNs, timedNs) : generator.closedLoop(outstanding, untimedNs, timedNs);
         load.close();
+        return result.histogram();
+    }
+
+    private long unsentCount(final long seconds, final long sentBefore)
+    {
+        return 0 == outstanding ? rate * seconds - (load.sentCount - sentBefore) : 0;
+    }
+
+    private void drive() throws IOException
+    {
+        System.out.printf("%6s %10s %10s %10s %10s  %s%n", "time", "writes/s", "p50 us", "p99 us", "leader", "term");
+        final long sentBefore = load.sentCount;
+        timed = runLoad(this, 0, durationSeconds);
+        unsentCount = unsentCount(durationSeconds, sentBefore);
         if (0 != killedId && !isRestarted)
         {
             restart();
@@ -213,7 +248,6 @@ final class DemoCommand implements Callable<Integer>, LoadObserver
     @Override
     public void onBegin(final long fromNs, final boolean isWarmUp)
     {
-        isTimed = !isWarmUp;
         beganNs = fromNs;
         lineNs = fromNs;
         recent.reset();
@@ -222,12 +256,9 @@ final class DemoCommand implements Callable<Integer>, LoadObserver
     @Override
     public void onEcho(final long index, final long dueNs, final long nowNs, final boolean isMeasured)
     {
-        recent.recordValue(Math.min(nowNs - dueNs, LoadGenerator.LONGEST_NS));
-        if (0 != killedId)
-        {
-            longestGapNs = Math.max(longestGapNs, Math.min(nowNs - acknowledgedNs, nowNs - killedNs));
-        }
-        acknowledgedNs = nowNs;
+        final long latencyNs = Math.clamp(nowNs - dueNs, 0, LoadGenerator.LONGEST_NS);
+        recent.recordValue(latencyNs);
+        latencies.onAcknowledged(latencyNs, nowNs);
     }
 
     @Override
@@ -235,10 +266,7 @@ final class DemoCommand implements Callable<Integer>, LoadObserver
     {
         try
         {
-            if (isTimed)
-            {
-                followPlan(nowNs);
-            }
+            followPlan(nowNs);
         }
         catch (final IOException ex)
         {
@@ -270,6 +298,7 @@ final class DemoCommand implements Callable<Integer>, LoadObserver
         killedId = client.leaderId();
         cluster.kill(killedId);
         killedNs = System.nanoTime();
+        latencies.onKill(killedNs);
         System.out.printf("%5.1fs  SIGKILL to member %d, the leader%n", (killedNs - beganNs) / 1e9, killedId);
     }
 
@@ -285,18 +314,13 @@ final class DemoCommand implements Callable<Integer>, LoadObserver
         System.out.printf("%5.0fs %10.0f %10s %10s %10s  %d%n",
             (nowNs - beganNs) / 1e9,
             recent.getTotalCount() * 1e9 / (nowNs - lineNs),
-            recent.getTotalCount() > 0 ? micros(recent.getValueAtPercentile(50)) : "-",
-            recent.getTotalCount() > 0 ? micros(recent.getValueAtPercentile(99)) : "-",
+            DemoLatencies.micros(recent, 50),
+            DemoLatencies.micros(recent, 99),
             load.leaderText(),
             client.term());
         recent.reset();
         lineNs = nowNs;
         lineCount = TimeUnit.NANOSECONDS.toSeconds(nowNs - beganNs);
-    }
-
-    private static String micros(final long ns)
-    {
-        return String.format("%,.0f", ns / 1e3);
     }
 
     private int verify()
@@ -308,21 +332,17 @@ final class DemoCommand implements Callable<Integer>, LoadObserver
         final ClusterStatus status = verifier.awaitEqual();
         StatusCommand.print(status);
         System.out.println();
-        printLatencies();
+        latencies.print(
+            System.out, 0 == outstanding ? String.format("%,d a second", rate) : outstanding + " in flight");
+        printConditions();
+        System.out.println();
         final long lost = writes.lostCount();
-        System.out.printf("%d writes were due, %d acknowledged, %d unknown (%d of them are there)%n",
+        System.out.printf("%d writes were sent, %d acknowledged, %d unknown (%d of them are there)%n",
             load.sentCount, writes.acknowledgedCount(), writes.unknownCount(), writes.foundUnknownCount);
-        final long unsentCount =
-            (0 == outstanding ? rate : 0) * ((long)warmUpSeconds + durationSeconds) - load.sentCount;
         if (unsentCount > 0)
         {
             System.out.printf(
                 "%d more were due, but the members did not take so many: choose a lower --rate%n", unsentCount);
-        }
-        if (0 != killedId)
-        {
-            System.out.printf("no write was acknowledged for %d ms after the leader was killed%n",
-                TimeUnit.NANOSECONDS.toMillis(longestGapNs));
         }
         System.out.printf("%d acknowledged writes lost, %d wrong values, %d writes that nobody made, " +
             "%d that the store refused%n", lost, writes.wrongCount, writes.ghostCount, load.badReplyCount);
@@ -333,8 +353,11 @@ final class DemoCommand implements Callable<Integer>, LoadObserver
         {
             output.printObject("isGood", isGood, "acknowledged", writes.acknowledgedCount(), "unknown",
                 writes.unknownCount(), "lost", lost, "wrong", writes.wrongCount, "isEqual", isEqual,
-                "p50Ns", latencies.getValueAtPercentile(50), "p99Ns", latencies.getValueAtPercentile(99),
-                "outageNs", 0 == killedId ? null : longestGapNs);
+                "p50Ns", timed.getValueAtPercentile(50), "p99Ns", timed.getValueAtPercentile(99),
+                "outageNs", latencies.silenceNs(), "floorNs", latencies.floorNs(),
+                "oneInFlightP50Ns", latencies.lone.getValueAtPercentile(50),
+                "steadyP50Ns", latencies.steady.getValueAtPercentile(50),
+                "steadyP99Ns", latencies.steady.getValueAtPercentile(99));
         }
         return isGood ? 0 : 1;
     }
@@ -348,26 +371,28 @@ final class DemoCommand implements Callable<Integer>, LoadObserver
         return isEqual;
     }
 
-    private void printLatencies()
+    /** Names what makes these figures worse than those of a cluster in production. */
+    private void printConditions()
     {
-        System.out.println("latency of acknowledged writes, from when they were due (us, " +
-            (0 == outstanding ? rate + " writes/s)" : outstanding + " in flight)"));
-        for (final double percentile : PERCENTILES)
+        final int cores = Runtime.getRuntime().availableProcessors();
+        if (cores <= SIZE)
         {
-            System.out.printf("  %-7s %12s%n", 100 == percentile ? "max" : "p" + trim(percentile),
-                micros(latencies.getValueAtPercentile(percentile)));
+            System.out.printf("this machine has too few cores: %d processes share %d, so a write also waits for a " +
+                "CPU%n", SIZE + 1, cores);
         }
-        if (fsyncNs > 0)
+        if (ManagementFactory.getRuntimeMXBean().getInputArguments().contains("-XX:TieredStopAtLevel=1"))
         {
-            System.out.printf("  %s us is what one fdatasync takes on this disk (median, before the members started)%n",
-                micros(fsyncNs));
+            System.out.println("the JVMs run without the optimizing compiler, which would be busy for the whole demo");
         }
-        System.out.println();
-    }
-
-    private static String trim(final double percentile)
-    {
-        return percentile == Math.rint(percentile) ?
-            Long.toString(Math.round(percentile)) : Double.toString(percentile);
+        if (Durability.BATCH == durability)
+        {
+            System.out.println("under load each member pauses for " + FSYNC_PAUSE + " between fsyncs, because all " +
+                "share one disk");
+        }
+        if (0 == outstanding)
+        {
+            System.out.println("under load the client sleeps for " + TimeUnit.NANOSECONDS.toMicros(PAUSE_NS) +
+                "us when it has nothing to do");
+        }
     }
 }
