@@ -98,7 +98,23 @@ final class Ledger extends TableMachine
             @Override
             public Program newMachine()
             {
-                return new Ledger(release, chronicle.statesByDigest::get).new Program();
+                final Ledger[] ledger = new Ledger[1];
+                ledger[0] = new Ledger(release, new Observer()
+                {
+                    /** A snapshot of the final check may have a state of which no member has taken a digest before. */
+                    @Override
+                    public void onFrozen()
+                    {
+                        chronicle.statesByDigest.put(ledger[0].stateDigest(), ledger[0].state);
+                    }
+
+                    @Override
+                    public Lineage onLoaded(final long digest)
+                    {
+                        return chronicle.statesByDigest.get(digest);
+                    }
+                });
+                return ledger[0].new Program();
             }
 
             @Override
