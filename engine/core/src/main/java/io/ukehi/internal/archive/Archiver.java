@@ -42,6 +42,8 @@ public final class Archiver implements AutoCloseable
     /** Members act at different times, so that one of them sees the other's file. */
     private static final long STAGGER_NS = TimeUnit.MILLISECONDS.toNanos(300);
     private static final int STAGGER_STEPS = 5;
+    /** By then the last of the other members has taken over, and this one has seen its file. */
+    private static final long REFUSAL_LAG_NS = TAKE_OVER_LAG_NS + STAGGER_STEPS * STAGGER_NS + 2 * LOOK_INTERVAL_NS;
     /** Long enough for another member to take over. */
     private static final long GAP_WAIT_NS = TimeUnit.SECONDS.toNanos(15);
 
@@ -179,7 +181,7 @@ public final class Archiver implements AutoCloseable
         if (notes.isRefused())
         {
             // A member that has moved says nothing while the others archive, because their next file admits it.
-            if (end.equals(link.contradicted) || link.lagNs >= TAKE_OVER_LAG_NS || isEnding && end.last() < toIndex)
+            if (end.equals(link.contradicted) || link.lagNs >= REFUSAL_LAG_NS || isEnding && end.last() < toIndex)
             {
                 throw notes.refusal();
             }

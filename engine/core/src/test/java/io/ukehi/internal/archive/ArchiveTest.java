@@ -448,7 +448,8 @@ class ArchiveTest
     @Test
     void shouldAdmitAMovedMemberWhenAnotherHasArchivedItsNewEntries() throws IOException
     {
-        final Member moved = copyOfThreeFiles().work(0);
+        // The others take over after seven to nine seconds.
+        final Member moved = copyOfThreeFiles().work(0).work(9);
         place = new Archiver.Place(3, 0, "other");
         new Member(2, 1 << 20).append(12, 100).work(6);
         moved.work(0).append(3, 100);
