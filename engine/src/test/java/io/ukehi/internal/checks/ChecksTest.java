@@ -414,7 +414,11 @@ class ChecksTest extends ThreeMembers
         final long index = send("pay");
         all.forEach(member -> member.accept = index + "-" + (index + 1));
         restartAll(() -> new Build().fee("2"));
-        assertTrue(three.replica.snapshotIndex() > index);
+        final long snapshotIndex = three.replica.snapshotIndex();
+        assertTrue(snapshotIndex > index);
+
+        restartAll(() -> new Build().fee("2"));
+        assertEquals(snapshotIndex, three.replica.snapshotIndex(), "a setting that is left over has no effect");
     }
 
     @Test

@@ -113,6 +113,7 @@ public final class Checks implements EntryWatcher
         digester.onLoaded(hasDigest);
         comparison.onLoaded(index);
         onEntry(index);
+        comparison.hasAccepted &= policy.isOn() || index < policy.accepted().to();
         loadCheckIndex = hasDigest && policy.isOn() ? index + 1 : 0;
         reports.want(loadCheckIndex);
     }
