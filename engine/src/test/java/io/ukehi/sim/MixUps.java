@@ -446,4 +446,10 @@ final class MixUps
         machines.forEach(machine -> text.append("\n  ").append(machine));
         return text.append("\nwhat happened:").append(story).toString();
     }
+
+    /** Runs one seed, for a {@link MutantHunt}. */
+    static void simulate(final long seed)
+    {
+        new MixUps(seed).run();
+    }
 }

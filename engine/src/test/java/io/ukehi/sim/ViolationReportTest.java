@@ -52,7 +52,7 @@ class ViolationReportTest
     @Test
     void shouldTellWhatPeopleDidAndTheCommandThatBringsItBack() throws Exception
     {
-        final Mutant mutant = mutant("a new cluster does not wait for silent members");
+        final Mutant mutant = mutant("a new cluster does not wait for silent members").huntedBy("sim.MixUps");
         final MutantHunt.Result found = hunt(mutant);
         final Class<?> simulate = new MutantLoader(mutant).loadClass(Simulate.class.getName());
 
