@@ -154,8 +154,10 @@ final class SnapshotSchedule
         // The entries before a failed attempt are still in the log. Further ones may never come, or take the new room.
         final boolean isRepeated = isUnfinished && !hasFailed;
         // An attempt that cannot fit would take the last free byte from the log, and from other programs.
-        return isShortOfSpace && freeLength - Math.max(0, stateSize) > failedSurplus &&
+        final boolean isDue = isShortOfSpace && freeLength - Math.max(0, stateSize) > failedSurplus &&
             (isRepeated || appliedBytes - lastBytes >= Math.max(MIN_FREED_SEGMENTS * policy.segmentLength(), spare));
+        // A member that has waited for room catches up quickly, and its log could take all of it.
+        return isDue || hasNewRoom();
     }
 
     private boolean isLongEnough(

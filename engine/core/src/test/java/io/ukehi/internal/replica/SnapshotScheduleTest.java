@@ -336,4 +336,20 @@ class SnapshotScheduleTest
         schedule.freeLength = 301_000;
         assertTrue(schedule.hasNewRoom());
     }
+
+    @Test
+    void shouldRepeatASnapshotAsSoonAsTheDiskHasNewRoom()
+    {
+        final SnapshotSchedule schedule = byBytes(100_000).schedule;
+        schedule.isAtOwnTime = true;
+        schedule.stateLength = 100_000;
+        schedule.onBegun(0, 0);
+        schedule.freeLength = 0;
+        schedule.onDiskFull(50_000);
+        schedule.onFailed(0);
+        assertFalse(schedule.isDue(700, 0, 10, null, 0));
+
+        schedule.freeLength = 200_000;
+        assertTrue(schedule.isDue(700, 0, 10, null, 0));
+    }
 }
