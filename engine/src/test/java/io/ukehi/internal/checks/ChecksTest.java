@@ -2,6 +2,7 @@ package io.ukehi.internal.checks;
 
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.SourceKind;
+import io.ukehi.internal.archive.ArchiveLink;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.raft.Digests;
 import io.ukehi.internal.raft.Message;
@@ -422,13 +423,24 @@ class ChecksTest extends ThreeMembers
     }
 
     @Test
-    void shouldConfirmNoStateDuringADispute()
+    void shouldGiveTheArchiveNoSnapshotDuringADispute()
     {
+        all.forEach(member -> member.archive = new ArchiveLink());
         begin(new Build(), new Build().fee("2"), new Build().fee("3"));
+        send("order");
+        all.forEach(member -> member.replica.takeSnapshot());
+        run(1000);
+        all.forEach(member -> assertNotNull(member.archive.snapshot));
+
         send("pay");
-        all.forEach(member -> assertFalse(member.replica.checks().isConfirmed()));
+        all.forEach(member -> member.archive.wantedAfter = 0);
+        run(1000);
+        all.forEach(member -> assertNull(member.archive.snapshot));
+        all.forEach(member -> assertNull(member.archive.hold));
+
         restartAll(Build::new);
-        all.forEach(member -> assertTrue(member.replica.checks().isConfirmed()));
+        all.forEach(member -> assertNotNull(member.archive.snapshot));
+        all.forEach(member -> assertNotNull(member.archive.hold));
     }
 
     @Test

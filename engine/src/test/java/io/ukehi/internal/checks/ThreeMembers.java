@@ -6,6 +6,7 @@ import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.entry.CommandEntryDecoder;
 import io.ukehi.codecs.peer.CheckReportDecoder;
 import io.ukehi.codecs.peer.MessageHeaderDecoder;
+import io.ukehi.internal.archive.ArchiveLink;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.SegmentedLog;
@@ -85,6 +86,8 @@ abstract class ThreeMembers
         /** The member gets its messages only at multiples of this time. */
         long deliveryNs = MS;
         SnapshotStore store;
+        /** What the member tells its archiver; null if it has no archive. */
+        ArchiveLink archive;
 
         private Subscriber subscriber;
         private long stalledUntilNs;
@@ -126,6 +129,10 @@ abstract class ThreeMembers
                 .cluster(directory.cluster(), ClusterListener.NOBODY);
             adapter = new PeerAdapter(0, 0, id, IDS, replica.raft(), new DropCounters())
                 .introductions(replica.raft()::onIntroduction);
+            if (null != archive)
+            {
+                replica.archive(archive, Long.MAX_VALUE);
+            }
             replica.start();
         }
 
