@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.jar.JarFile;
-import java.util.jar.JarFile;
 import java.util.stream.Stream;
 
 /** Runs the classes of a benchmark on the engine of another release, which the option {@code --beside} names. */

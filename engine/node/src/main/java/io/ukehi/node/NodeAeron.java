@@ -7,7 +7,7 @@ import io.ukehi.internal.aeron.NetworkException;
 import io.ukehi.internal.aeron.driver.FileDescriptors;
 import io.ukehi.internal.aeron.encryption.DriverSecurity;
 import io.ukehi.internal.aeron.member.NodeDriver;
-import io.ukehi.internal.aeron.member.Patience;
+import io.ukehi.internal.aeron.member.AwakeTimeout;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.report.ErrorLog;
 import io.ukehi.internal.transport.AeronFrontendPort;
@@ -132,12 +132,12 @@ final class NodeAeron implements PeerLink, PeerLinkListener
      */
     void awaitListening()
     {
-        final Patience patience = new Patience(LISTEN_TIMEOUT_NS, clock);
+        final AwakeTimeout timeout = new AwakeTimeout(LISTEN_TIMEOUT_NS, clock);
         while (!peers.isListening())
         {
             driver.doWork(clock.nanoTime());
             peers.doWork(clock.nanoTime());
-            if (null != ownChannelError || patience.isOver())
+            if (null != ownChannelError || timeout.isOver())
             {
                 throw new NetworkException("cannot listen for peers on " +
                     peersContext.endpoint().address() + ": " + (null == ownChannelError ?

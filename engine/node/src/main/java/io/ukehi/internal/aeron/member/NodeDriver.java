@@ -198,10 +198,10 @@ public final class NodeDriver implements AutoCloseable
             directoryName = own.directoryName();
             return EmbeddedDriver.clientContext(directoryName, threads).driverAgentInvoker(own.invoker());
         }
-        final Patience patience = new Patience(EXTERNAL_TIMEOUT_NS, clock);
+        final AwakeTimeout timeout = new AwakeTimeout(EXTERNAL_TIMEOUT_NS, clock);
         for (String absence; null != (absence = NamedDirectory.absence(directoryName));)
         {
-            if (patience.isOver())
+            if (timeout.isOver())
             {
                 throw new NetworkException(absence, null);
             }

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
-class PatienceTest
+class AwakeTimeoutTest
 {
     private static final long MS = 1_000_000;
 
     private long nowNs;
-    private final Patience patience = new Patience(1000 * MS, () -> nowNs);
+    private final AwakeTimeout timeout = new AwakeTimeout(1000 * MS, () -> nowNs);
 
     private boolean isOverAfter(final int rounds, final long roundNs)
     {
@@ -18,7 +18,7 @@ class PatienceTest
         for (int i = 0; i < rounds; i++)
         {
             nowNs += roundNs;
-            isOver = patience.isOver();
+            isOver = timeout.isOver();
         }
         return isOver;
     }

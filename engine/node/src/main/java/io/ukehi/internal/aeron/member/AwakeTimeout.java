@@ -7,7 +7,7 @@ import org.agrona.concurrent.NanoClock;
  * The timeout of a loop that waits for a media driver. A pause of the process or of its machine stops the driver too,
  * so the driver must get its time afterwards.
  */
-public final class Patience
+public final class AwakeTimeout
 {
     /** A round of the loop counts for at most this time. */
     private static final long MAX_ROUND_NS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -16,7 +16,7 @@ public final class Patience
     private long leftNs;
     private long askedNs;
 
-    public Patience(final long timeoutNs, final NanoClock clock)
+    public AwakeTimeout(final long timeoutNs, final NanoClock clock)
     {
         this.clock = clock;
         leftNs = timeoutNs;
