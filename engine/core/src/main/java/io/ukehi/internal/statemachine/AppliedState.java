@@ -1,6 +1,7 @@
 package io.ukehi.internal.statemachine;
 
 import io.ukehi.internal.assertion.Invariant;
+import io.ukehi.internal.bounded.Memory;
 import io.ukehi.internal.raft.ClusterVersion;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.EntryCursor;
@@ -155,7 +156,7 @@ final class AppliedState
             return false;
         }
         final int at = session.keep(Verdict.APPLIED, entry.index(), entry.token(), number, reply.length());
-        session.replies.buffer().putBytes(at, reply.content, 0, reply.length());
+        Memory.copy(reply.content, 0, session.replies.buffer(), at, reply.length());
         return true;
     }
 
