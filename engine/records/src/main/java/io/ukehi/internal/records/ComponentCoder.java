@@ -28,6 +28,15 @@ record ComponentCoder(
         final Shape.Component component, final Coder coder, final boolean isFramed, final boolean isLast)
         throws ReflectiveOperationException
     {
+        return new ComponentCoder(
+            component.name(), component.accessor().getDeclaringClass().getSimpleName() + "." + component.name(),
+            component.since(), component.accessor().getReturnType(), coder, accessorOf(component),
+            component.shape().defaultValue(), isFramed, isLast);
+    }
+
+    /** See {@link #accessor}. */
+    static MethodHandle accessorOf(final Shape.Component component) throws ReflectiveOperationException
+    {
         final MethodHandles.Lookup lookup = MethodHandles.lookup();
         final Class<?> type = component.accessor().getReturnType();
         MethodHandle accessor = lookup.unreflect(component.accessor());
@@ -41,11 +50,8 @@ record ComponentCoder(
             accessor = MethodHandles.filterReturnValue(
                 accessor, lookup.findStatic(Double.class, "doubleToLongBits", MethodType.methodType(long.class, type)));
         }
-        accessor = MethodHandles.explicitCastArguments(
+        return MethodHandles.explicitCastArguments(
             accessor, MethodType.methodType(type.isPrimitive() ? long.class : Object.class, Object.class));
-        return new ComponentCoder(
-            component.name(), component.accessor().getDeclaringClass().getSimpleName() + "." + component.name(),
-            component.since(), type, coder, accessor, component.shape().defaultValue(), isFramed, isLast);
     }
 
     /** A handle that takes an {@link Input}, and returns the component in its declared type. */

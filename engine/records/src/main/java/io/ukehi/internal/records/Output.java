@@ -95,6 +95,13 @@ public final class Output
         return position;
     }
 
+    /** A {@link FlatWriter} has written the whole value. */
+    Output withLength(final int length)
+    {
+        position = length;
+        return this;
+    }
+
     int version()
     {
         return version;
@@ -141,7 +148,7 @@ public final class Output
 
     void putSigned(final long value)
     {
-        putUnsigned((value << 1) ^ (value >> 63));
+        putUnsigned(Varints.zigzag(value));
     }
 
     void putUnsigned(final long value)
@@ -152,16 +159,8 @@ public final class Output
         }
         else
         {
-            final int length = Varints.lengthFor(value);
-            final int index = claim(length);
-            if (length <= Long.BYTES)
-            {
-                Memory.putWord(bytes, index, Varints.wordFor(value, length));
-            }
-            else
-            {
-                putVarint(index, value);
-            }
+            final int index = claim(Varints.lengthFor(value));
+            Varints.put(bytes, index, value);
         }
     }
 
@@ -237,7 +236,7 @@ public final class Output
             final int shift = Varints.lengthFor(length) - 1;
             claim(shift);
             System.arraycopy(bytes, content, bytes, content + shift, length);
-            putVarint(lengthIndex, length);
+            Varints.putExactly(bytes, lengthIndex, length);
         }
         else
         {
@@ -279,18 +278,6 @@ public final class Output
     {
         final int index = claim(length);
         Memory.putWord(bytes, index, Long.reverseBytes(value << -length * Byte.SIZE));
-    }
-
-    private void putVarint(final int firstIndex, final long value)
-    {
-        int index = firstIndex;
-        long rest = value;
-        while (0 != (rest & ~0x7FL))
-        {
-            bytes[index++] = (byte)(rest | 0x80);
-            rest >>>= 7;
-        }
-        bytes[index] = (byte)rest;
     }
 
     /** Returns the index of the claimed bytes. It may replace the array. */

@@ -47,15 +47,9 @@ final class RecordCoder implements Coder
                 writers.add(components[i].writer());
             }
             writer = inTurn(writers);
-            final MethodHandles.Lookup lookup = MethodHandles.lookup();
-            final MethodHandle constructor = lookup.unreflectConstructor(shape.constructor()).asFixedArity();
-            final MethodHandle guarded = MethodHandles.catchException(
-                constructor.asType(constructor.type().changeReturnType(Object.class)),
-                Exception.class,
-                lookup.findStatic(RecordCoder.class, "refused", MethodType.methodType(Object.class, Exception.class)));
             // The filters run from left to right, and all get the same input.
             reader = MethodHandles.permuteArguments(
-                MethodHandles.filterArguments(guarded, 0, readers),
+                MethodHandles.filterArguments(constructorOf(shape), 0, readers),
                 MethodType.methodType(Object.class, Input.class),
                 new int[count]);
             return this;
@@ -64,6 +58,17 @@ final class RecordCoder implements Coder
         {
             throw new IllegalStateException("cannot bind the accessors and the constructor of " + shape.type(), ex);
         }
+    }
+
+    /** A handle that returns an Object, and throws a {@link Fault} if the constructor refuses its arguments. */
+    static MethodHandle constructorOf(final Shape.RecordOf shape) throws ReflectiveOperationException
+    {
+        final MethodHandles.Lookup lookup = MethodHandles.lookup();
+        final MethodHandle constructor = lookup.unreflectConstructor(shape.constructor()).asFixedArity();
+        return MethodHandles.catchException(
+            constructor.asType(constructor.type().changeReturnType(Object.class)),
+            Exception.class,
+            lookup.findStatic(RecordCoder.class, "refused", MethodType.methodType(Object.class, Exception.class)));
     }
 
     /** Joins halves, because a chain would need a frame of the stack for each component. */

@@ -34,7 +34,7 @@ final class Varints
     }
 
     /** The varint of a number whose length is at most eight. */
-    static long wordFor(final long value, final int length)
+    private static long wordFor(final long value, final int length)
     {
         long word = value & 0x0FFF_FFFFL | (value & 0x00FF_FFFF_F000_0000L) << 4;
         word = word & 0x0000_3FFF_0000_3FFFL | (word & 0x0FFF_C000_0FFF_C000L) << 2;
@@ -46,5 +46,38 @@ final class Varints
     static long signed(final long zigzag)
     {
         return zigzag >>> 1 ^ -(zigzag & 1);
+    }
+
+    static long zigzag(final long number)
+    {
+        return number << 1 ^ number >> Long.SIZE - 1;
+    }
+
+    /** Writes an unsigned number, and returns its end. It may overwrite up to seven bytes after that. */
+    static int put(final byte[] bytes, final int index, final long value)
+    {
+        final int length = lengthFor(value);
+        if (length <= Long.BYTES)
+        {
+            Memory.putWord(bytes, index, wordFor(value, length));
+        }
+        else
+        {
+            putExactly(bytes, index, value);
+        }
+        return index + length;
+    }
+
+    /** Writes an unsigned number, and leaves the bytes after it alone. */
+    static void putExactly(final byte[] bytes, final int firstIndex, final long value)
+    {
+        int index = firstIndex;
+        long rest = value;
+        while (0 != (rest & ~0x7FL))
+        {
+            bytes[index++] = (byte)(rest | 0x80);
+            rest >>>= 7;
+        }
+        bytes[index] = (byte)rest;
     }
 }
