@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -123,6 +124,33 @@ class FailuresTest extends ThreeMembers
             offer("order " + i);
         }
         run(1000);
+        three.start(new Build());
+        run(2000);
+        assertAllHave(200);
+    }
+
+    /** Its log then ends between the command and the record of its failure, and is committed up to its end. */
+    @Test
+    void shouldSkipAFailedCommandWhenANewMemberRestartsWhileItCatchesUp()
+    {
+        begin(FailuresTest::faulty);
+        final long index = offer("pay");
+        for (int i = 0; i < 200; i++)
+        {
+            offer("order " + i);
+        }
+        run(1000);
+        one.replica.raft().reconfigure(one.replica.raft().configuration().minus(3));
+        run(1000);
+        three.loseDisk();
+        one.replica.raft().reconfigure(one.replica.raft().configuration().plusLearner(3, "member:3"));
+        three.start(new Build());
+        for (int ms = 0; ms < 2000 && three.replica.raft().commitIndex() <= index + 20; ms++)
+        {
+            run(1);
+        }
+        assertTrue(three.replica.raft().commitIndex() > index);
+        assertNull(three.replica.raft().findings().nextFailure());
         three.start(new Build());
         run(2000);
         assertAllHave(200);

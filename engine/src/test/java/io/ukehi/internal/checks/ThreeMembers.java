@@ -146,6 +146,12 @@ abstract class ThreeMembers
             }
         }
 
+        void loseDisk()
+        {
+            stop();
+            disk = new SimDisk();
+        }
+
         void leaveFree(final long length)
         {
             disk.capacity(disk.allocated() + length);

@@ -4,6 +4,7 @@ import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.raft.ClusterVersion;
 import io.ukehi.internal.raft.DifferentStateException;
 import io.ukehi.internal.raft.Digests;
+import io.ukehi.internal.raft.DoubtStore;
 import io.ukehi.internal.raft.Message;
 import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.statemachine.CommandApplier;
@@ -196,6 +197,18 @@ public final class Checks implements EntryWatcher
         return comparison.isWrong() ? applier.appliedIndex() : Math.min(failures.applyTo(), knownIndex());
     }
 
+    /** The last entry that a start applies before the member hears from a leader. */
+    public long replayTo()
+    {
+        return mayBeFarBehind() ? Math.min(raft.commitIndex(), raft.findings().result().index()) : raft.commitIndex();
+    }
+
+    /** A new member is in doubt until it has caught up. It may have restarted between an entry and its failure. */
+    private boolean mayBeFarBehind()
+    {
+        return 0 == leaderIndex && DoubtStore.NO_DOUBT != raft.doubtfulTo() && policy.isOn() && areAgreed();
+    }
+
     /**
      * The last committed entry of which this member would know a recorded failure. The record follows the entry, so a
      * member that is behind waits until it has a later result, or all that the leader had committed.
@@ -212,7 +225,7 @@ public final class Checks implements EntryWatcher
         final boolean isStuck = nowNs - advancedNs > raft.longestTimeoutNs();
         // Without checks no result will come, and only applied entries can leave a disk that is filling up.
         final boolean cannotWait = isShortOfSpace && !policy.isOn();
-        if (commitIndex >= leaderIndex || !areAgreed() || isStuck || cannotWait)
+        if (commitIndex >= leaderIndex && !mayBeFarBehind() || !areAgreed() || isStuck || cannotWait)
         {
             reachedIndex = commitIndex;
         }

@@ -120,8 +120,8 @@ public final class Replica
         this.raft = new Raft(
             config, log, hardState, doubts,
             new FencingTokenState(limits.maxTokenSequence()), sender, new Observer(), listener);
-        this.replayTo = raft.commitIndex();
         this.checks = new Checks(memberId, raft, log, applier, limits.checks(), listener);
+        this.replayTo = checks.replayTo();
         this.decisions = new Decisions(raft, applier);
         this.timers = new TimerTrigger(raft, applier, decisions, applyLimit);
         this.gate = new SessionGate(
