@@ -146,7 +146,7 @@ final class SnapshotSchedule
         return isByLengthOrTime(bytes, nowNs) || bytes >= policy.maxLogBytes();
     }
 
-    /** Whether a snapshot is due early, while the disk still has room for it. */
+    /** Whether a snapshot is due early, while the disk still has room for it, or since it has room again. */
     private boolean isForSpace(final long appliedBytes)
     {
         // The snapshot needs room, and so does the log that accrues while it is written.
@@ -344,6 +344,7 @@ final class SnapshotSchedule
     void onDiskFull(final long writtenLength)
     {
         failedSurplus = writtenLength - begunSize;
-        failedFreeLength = Math.max(freeLength, writtenLength);
+        // If much is free, a quota or the inodes have run out. The free length then says nothing about new room.
+        failedFreeLength = freeLength - writtenLength > stateLength ? Long.MAX_VALUE : freeLength + writtenLength;
     }
 }

@@ -10,6 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SnapshotScheduleTest
 {
@@ -351,5 +352,24 @@ class SnapshotScheduleTest
 
         schedule.freeLength = 200_000;
         assertTrue(schedule.isDue(700, 0, 10, null, 0));
+    }
+
+    /** The file system shows free space that the member may not use. */
+    @ParameterizedTest
+    @ValueSource(longs = {105_000, 1_000_000})
+    void shouldNotTakeTheFilesOfAnAttemptUnderAQuotaForNewRoom(final long freeLength)
+    {
+        final SnapshotSchedule schedule = byBytes(100_000).schedule;
+        schedule.isAtOwnTime = true;
+        schedule.stateLength = 10_000;
+        schedule.onBegun(0, 0);
+        schedule.freeLength = freeLength - 50_000;
+        schedule.onDiskFull(50_000);
+        schedule.onFailed(0);
+
+        schedule.freeLength = freeLength;
+        assertFalse(schedule.isDue(700, 0, 10, null, 0));
+        schedule.freeLength = 2_000_000;
+        assertEquals(freeLength < 1_000_000, schedule.isDue(700, 0, 10, null, 0));
     }
 }
