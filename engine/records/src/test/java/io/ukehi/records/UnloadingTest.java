@@ -13,9 +13,20 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 /** A server that deploys an application again must be able to unload the old classes, and Ukehi's with them. */
 class UnloadingTest
 {
+    /** Its codec defines a hidden class. */
+    private record Flat(long number)
+    {
+    }
+
     /** Has its own copy of Ukehi's classes. */
     private static final class Application extends ClassLoader
     {
+        @Override
+        public InputStream getResourceAsStream(final String name)
+        {
+            return UnloadingTest.class.getResourceAsStream("/" + name);
+        }
+
         @Override
         protected Class<?> loadClass(final String name, final boolean isResolved) throws ClassNotFoundException
         {
@@ -25,7 +36,7 @@ class UnloadingTest
             {
                 return loaded;
             }
-            try (InputStream in = UnloadingTest.class.getResourceAsStream("/" + name.replace('.', '/') + ".class"))
+            try (InputStream in = getResourceAsStream(name.replace('.', '/') + ".class"))
             {
                 final byte[] bytes = in.readAllBytes();
                 return defineClass(name, bytes, 0, bytes.length);
@@ -45,12 +56,13 @@ class UnloadingTest
         {
             of.invoke(null, type);
         }
+        of.invoke(null, application.loadClass(Flat.class.getName()));
         return new WeakReference<>(application);
     }
 
     @ParameterizedTest
     @ValueSource(classes = {Codec.class, KeyCodec.class})
-    void shouldLetTheLoaderGoThatHasDerivedCodecsOfTheJdksTypes(final Class<?> codec) throws Exception
+    void shouldLetTheLoaderGoThatHasDerivedCodecs(final Class<?> codec) throws Exception
     {
         final WeakReference<ClassLoader> application = deployed(codec);
         for (int i = 0; i < 5 && !application.refersTo(null); i++)

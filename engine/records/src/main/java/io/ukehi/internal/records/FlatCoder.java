@@ -2,21 +2,25 @@ package io.ukehi.internal.records;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.constant.ConstantDescs;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.util.List;
 
 /**
- * Reads and writes the commonest values in straight code: short records of integers, booleans and strings, at their
- * highest version. The positions stay in the CPU's registers, where a {@link Coder} keeps them in its {@link Input} or
- * {@link Output}. A flat coder declines all other values, and all malformed bytes, before it has run any code of the
- * user. The coder then takes them, so each error has one source.
+ * Handles the commonest values in straight code, at their highest version. It reads short records of {@code long},
+ * {@code int}, {@code short}, {@code boolean} and {@code String} components, and writes those without a string. The
+ * positions stay in the CPU's registers, where a {@link Coder} keeps them in its {@link Input} or {@link Output}.
+ * <p>
+ * A flat coder declines all other values, and all malformed bytes, before it has run any code of the user. The general
+ * coder then takes them, so each error has one source.
  */
 abstract class FlatCoder
 {
     /** Result of {@link #write}. */
     static final int DECLINED = -1;
+
+    /** The bytes of {@link FlatRecord}; null if the class loader does not give them out. */
+    private static final byte[] TEMPLATE = readTemplate();
 
     /** The array has a word to spare after the value. Returns null to decline. */
     abstract Object read(byte[] bytes, int at, int end) throws Throwable;
@@ -29,31 +33,34 @@ abstract class FlatCoder
     {
         return switch (shape)
         {
-            case final Shape.RecordOf record when FlatReader.canRead(record) -> ofRecord(record);
+            case final Shape.RecordOf record when null != TEMPLATE && FlatReader.canRead(record) -> ofRecord(record);
             case final Shape.SealedOf sealed -> ofSealed(sealed);
             default -> Plain.LONG == shape ? new OfLong() : null;
         };
     }
 
-    /**
-     * The JIT inlines a method handle only from a static final field. So each record gets its own copy of the class
-     * {@link OfRecord}, which is unloaded with the codec.
-     */
+    private static byte[] readTemplate()
+    {
+        try (InputStream file = FlatCoder.class.getResourceAsStream(FlatRecord.class.getSimpleName() + ".class"))
+        {
+            return null == file ? null : file.readAllBytes();
+        }
+        catch (final IOException | IllegalStateException ignore)
+        {
+            // Another class loader may just have closed the jar. The general coders give the same results.
+            return null;
+        }
+    }
+
     private static FlatCoder ofRecord(final Shape.RecordOf record)
     {
-        try (InputStream template = FlatCoder.class.getResourceAsStream("FlatCoder$OfRecord.class"))
+        try
         {
-            if (null == template)
-            {
-                // Some class loaders do not give out the files of their classes.
-                return null;
-            }
             final List<MethodHandle> handles = List.of(FlatReader.of(record), FlatWriter.of(record));
-            final MethodHandles.Lookup copy =
-                MethodHandles.lookup().defineHiddenClassWithClassData(template.readAllBytes(), handles, true);
-            return (FlatCoder)copy.lookupClass().getDeclaredConstructor().newInstance();
+            return (FlatCoder)MethodHandles.lookup().defineHiddenClassWithClassData(TEMPLATE, handles, true)
+                .lookupClass().getDeclaredConstructor().newInstance();
         }
-        catch (final IOException | ReflectiveOperationException ex)
+        catch (final ReflectiveOperationException ex)
         {
             throw new IllegalStateException("cannot bind the accessors and the constructor of " + record.type(), ex);
         }
@@ -71,37 +78,6 @@ abstract class FlatCoder
             }
         }
         return flat;
-    }
-
-    static MethodHandle handleOf(final MethodHandles.Lookup copy, final int index)
-    {
-        try
-        {
-            return MethodHandles.classDataAt(copy, ConstantDescs.DEFAULT_NAME, MethodHandle.class, index);
-        }
-        catch (final IllegalAccessException ex)
-        {
-            throw new IllegalStateException(ex);
-        }
-    }
-
-    /** A template, of which only copies are used. A copy is not in this class's nest, and can use nothing private. */
-    static final class OfRecord extends FlatCoder
-    {
-        private static final MethodHandle READER = handleOf(MethodHandles.lookup(), 0);
-        private static final MethodHandle WRITER = handleOf(MethodHandles.lookup(), 1);
-
-        @Override
-        Object read(final byte[] bytes, final int at, final int end) throws Throwable
-        {
-            return (Object)READER.invokeExact(bytes, at, end);
-        }
-
-        @Override
-        int write(final Object value, final byte[] bytes) throws Throwable
-        {
-            return (int)WRITER.invokeExact(value, bytes);
-        }
     }
 
     /** Only reads, because a member decodes far more commands than it encodes. */

@@ -11,7 +11,7 @@ import java.util.List;
 /** Builds the handle behind {@link FlatCoder#read} for a record. It declines strings that are not ASCII. */
 final class FlatReader
 {
-    /** So many numbers take at most 120 bytes, and the length of their record only one. */
+    /** So many numbers take at most 120 bytes, so {@link FlatWriter} needs only one byte for the length. */
     private static final int MAX_COMPONENTS = 12;
 
     /** In place of a position: the coder must decide. It lies beyond each end, so the later steps pass it on. */
@@ -113,15 +113,33 @@ final class FlatReader
         }
         final long word = Memory.getWord(bytes, at);
         final int length = Varints.lengthOf(word);
+        if (length > Long.BYTES)
+        {
+            return Long.SIZE == bits ? afterLongNumber(bytes, at + Long.BYTES, end) : UNUSUAL;
+        }
         // In the shortest form only a zero ends with a zero byte, and as the last component it is left out.
-        final boolean isUsual = length <= Long.BYTES && (0 != bytes[at + length - 1] || 1 == length && at + 1 < end) &&
+        final boolean isUsual = (0 != bytes[at + length - 1] || 1 == length && at + 1 < end) &&
             (Long.SIZE == bits || 0 == Varints.valueOf(word, length) >>> bits);
         return isUsual ? at + length : UNUSUAL;
+    }
+
+    /** Random ids and times in nanoseconds have a ninth byte, and perhaps a tenth with only the highest bit. */
+    private static int afterLongNumber(final byte[] bytes, final int ninth, final int end)
+    {
+        if (ninth < end && bytes[ninth] > 0)
+        {
+            return ninth + 1;
+        }
+        return ninth + 1 < end && bytes[ninth] < 0 && 1 == bytes[ninth + 1] ? ninth + 2 : UNUSUAL;
     }
 
     /** A true boolean becomes -1, of which the cast takes the lowest bit. */
     static long getNumber(final byte[] bytes, final int at, final int after)
     {
+        if (after - at > Long.BYTES)
+        {
+            return Varints.signed(Varints.wholeValueAt(bytes, at));
+        }
         return at == after ? 0 : Varints.signed(Varints.valueOf(Memory.getWord(bytes, at), after - at));
     }
 

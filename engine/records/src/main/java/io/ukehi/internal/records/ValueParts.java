@@ -217,14 +217,6 @@ final class ValueParts implements CommandParts
         return Varints.valueOf(word, Math.min(Long.BYTES, Varints.lengthOf(word)));
     }
 
-    /** All bits of a varint that lies within the command. Identifiers are often random numbers of 64 bits. */
-    private static long wholeVarintAt(final byte[] bytes, final int from)
-    {
-        final long low = varintAt(bytes, from);
-        return Varints.lengthOf(Memory.getWord(bytes, from)) <= Long.BYTES ?
-            low : low | (long)bytes[from + Long.BYTES] << 56;
-    }
-
     @Override
     public boolean isRepeated(final int place)
     {
@@ -264,13 +256,13 @@ final class ValueParts implements CommandParts
             }
             case TIME ->
             {
-                final int end = putNumber(wholeVarintAt(command, from), Long.BYTES, true, key, index);
+                final int end = putNumber(Varints.wholeValueAt(command, from), Long.BYTES, true, key, index);
                 return putNumber(
                     varintAt(command, afterVarint(command, from, MAX_COMMAND_LENGTH)), Integer.BYTES, false, key, end);
             }
             default ->
             {
-                return putNumber(wholeVarintAt(command, from), node.length, node.isSigned, key, index);
+                return putNumber(Varints.wholeValueAt(command, from), node.length, node.isSigned, key, index);
             }
         }
     }

@@ -27,6 +27,15 @@ final class Varints
         return bits & 0x0FFF_FFFFL | (bits & 0x0FFF_FFFF_0000_0000L) >>> 4;
     }
 
+    /** All bits of a well-formed varint in an array. A ninth byte goes on only if the highest bit is set. */
+    static long wholeValueAt(final byte[] bytes, final int index)
+    {
+        final long word = Memory.getWord(bytes, index);
+        final int length = lengthOf(word);
+        return length <= Long.BYTES ?
+            valueOf(word, length) : valueOf(word, Long.BYTES) | (long)bytes[index + Long.BYTES] << 56;
+    }
+
     /** The length of the varint of an unsigned number, from 1 to 10. */
     static int lengthFor(final long value)
     {

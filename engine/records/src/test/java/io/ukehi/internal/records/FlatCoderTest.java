@@ -67,7 +67,8 @@ class FlatCoderTest
     {
     }
 
-    private record Positive(long number)
+    @Tag(4)
+    private record Positive(long number) implements Command
     {
         Positive
         {
@@ -126,7 +127,8 @@ class FlatCoderTest
         {
             case 0 -> new Empty();
             case 1 -> new LongTag(number());
-            case 2, 3 -> numbers();
+            case 2 -> new Widest(1, 0, 0, 0, number(), 0, 0, 0, 0, 0, number(), number());
+            case 3 -> numbers();
             default -> new Texts(
                 TEXTS.get(random.nextInt(TEXTS.size())), (int)number(), TEXTS.get(random.nextInt(TEXTS.size())));
         };
@@ -160,6 +162,18 @@ class FlatCoderTest
         }
     }
 
+    private static Object readFlat(final FlatCoder flat, final byte[] bytes, final int length) throws Throwable
+    {
+        try
+        {
+            return flat.read(bytes, 0, length);
+        }
+        catch (final Fault fault)
+        {
+            return fault.getMessage();
+        }
+    }
+
     /** Random bytes follow the value, as those of an earlier one do in a thread's array. */
     private void checkReading(final Class<?> type, final Supplier<Object> values) throws Throwable
     {
@@ -180,7 +194,7 @@ class FlatCoderTest
                 final int[] choices = {0, 1, 0x80, bytes[at] + 1, bytes[at] ^ 0x80, length - at - 1, random.nextInt()};
                 bytes[at] = (byte)choices[random.nextInt(choices.length)];
             }
-            final Object value = flat.read(bytes, 0, length);
+            final Object value = readFlat(flat, bytes, length);
             if (null != value)
             {
                 assertEquals(readByCoder(coder, bytes, length), value, () -> Arrays.toString(bytes));
@@ -231,9 +245,9 @@ class FlatCoderTest
     void shouldNameTheRecordWhoseConstructorRefuses()
     {
         assertEquals(
-            "cannot decode Positive: the constructor of a record refuses its components: " +
+            "cannot decode Command(Positive): the constructor of a record refuses its components: " +
             "java.lang.IllegalArgumentException: not positive",
-            assertThrows(MalformedBytesException.class, () -> decode(Positive.class, 0, (byte)0)).getMessage());
+            assertThrows(MalformedBytesException.class, () -> decode(Command.class, 0, (byte)4, (byte)0)).getMessage());
     }
 
     @Test
