@@ -1,14 +1,18 @@
 package io.ukehi.internal.cli;
 
 import io.ukehi.Await;
+import io.ukehi.client.AsyncClient;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.cli.common.ClusterOptions;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.internal.security.Credentials;
+import io.ukehi.internal.statemachine.Keys;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.node.NodeContext;
+import io.ukehi.node.NodeCounters;
 import io.ukehi.node.UkehiNode;
+import io.ukehi.once.RequestKey;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -66,6 +70,26 @@ class HttpStatusTest
             assertNull(ask(new ClientContext().endpoints("2=localhost:" + ports[1])));
             assertNull(ask(new ClientContext().endpoints("1=ipc")));
             assertNull(ask(client.clusterId(2)));
+        }
+    }
+
+    @Test
+    void shouldSayHowManyKeysASecondHaveRoom()
+    {
+        try (UkehiNode node = launch(
+            new NodeContext().httpEndpoint("localhost").keysLimit(1 << 20).keysRetention(Duration.ofSeconds(100)));
+            AsyncClient sender = AsyncClient.connect(
+                new ClientContext().endpoints(client.endpoints()).embeddedDriver(true)))
+        {
+            assertNull(ask(client).keys());
+            sender.submit(RequestKey.of("order-17"), new byte[1]).join();
+            Await.await(() -> null != ask(client).keys());
+            final long length = node.counter(NodeCounters.Kind.KEY_BYTES);
+            final String line = "has used 0 % of the room for request keys, which lasts for " +
+                Keys.limitOfCommands(1 << 20) / length / 100 + " new keys a second, if each takes " + length +
+                " bytes for 100 s";
+            assertEquals(line, ask(client).keys());
+            Await.await(() -> Tool.run(0, "status", "-e", client.endpoints()).contains(line));
         }
     }
 
