@@ -124,7 +124,7 @@ public final class ClusterBenchmark implements Callable<Integer>
             "0 spaces the writes evenly.")
     private int modelSliceMs;
 
-    @Option(names = "--port", defaultValue = "23000", description = "First of 100 ports.")
+    @Option(names = "--port", defaultValue = "" + ClusterSettings.DEFAULT_PORT, description = "First of 100 ports.")
     private int basePort;
 
     @Option(names = "--election-timeout", defaultValue = "0",
@@ -146,6 +146,12 @@ public final class ClusterBenchmark implements Callable<Integer>
         description = "Print the CPU time of members without a client, instead. --warmup and --seconds are " +
             IdleShare.DEFAULT_S + " then.")
     private boolean isIdleShare;
+
+    @Option(names = "--first-minute",
+        description = "Print the latency in each five seconds after the start of member processes, instead. The " +
+            "defaults are then " + NodeSystem.TITLE + " and " + Systems.REFERENCE + ", BATCH, " +
+            FirstMinute.DEFAULT_RATE + " commands a second, and two rounds.")
+    private boolean isFirstMinute;
 
     @Option(names = "--groups", split = ",",
         description = "Measure members with so many groups each, as 1,2, instead: the highest " +
@@ -243,6 +249,10 @@ public final class ClusterBenchmark implements Callable<Integer>
         {
             return callWithGroups();
         }
+        if (isFirstMinute)
+        {
+            return callForFirstMinute();
+        }
         if (kills > 0 || isIdleShare)
         {
             return callWithoutLoad();
@@ -289,7 +299,7 @@ public final class ClusterBenchmark implements Callable<Integer>
         {
             throw new ParameterException(spec.commandLine(), "--loss must be 0, or from 0.0001 to below 100 percent");
         }
-        for (final String option : List.of("--check", "--groups", "--failover", "--idle-share"))
+        for (final String option : List.of("--check", "--groups", "--failover", "--idle-share", "--first-minute"))
         {
             if (isGiven(option))
             {
@@ -435,6 +445,32 @@ public final class ClusterBenchmark implements Callable<Integer>
         if (null != output && !isIdleShare)
         {
             failover.files().write(output);
+        }
+        return 0;
+    }
+
+    private Integer callForFirstMinute() throws Exception
+    {
+        final long rate = isGiven("--rate") ? rates.getFirst() : FirstMinute.DEFAULT_RATE;
+        if (rate < 1 || kills > 0 || isIdleShare || isCheck || isWithStages)
+        {
+            throw new ParameterException(spec.commandLine(), "--first-minute needs a --rate of 1 or more, and goes " +
+                "with none of --failover, --idle-share, --check and --stages");
+        }
+        isProcessEach = true;
+        final ClusterSettings settings = settings(
+            ClusterSettings.Layout.PER_NODE, isGiven("--durability") ? durabilities.getFirst() : Durability.BATCH);
+        for (int round = 1; round <= (isGiven("--rounds") ? rounds : 2); round++)
+        {
+            for (final String name : isGiven("--systems") ? systems : List.of(NodeSystem.TITLE, Systems.REFERENCE))
+            {
+                try (EchoCluster cluster = launch(Systems.named(name), settings))
+                {
+                    System.out.printf("round %d  %s, %s, %d commands a second%n",
+                        round, name, settings.durability(), rate);
+                    FirstMinute.run(cluster, settings, lengths.getFirst(), rate, System.out);
+                }
+            }
         }
         return 0;
     }

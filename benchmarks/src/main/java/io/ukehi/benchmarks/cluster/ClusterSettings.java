@@ -47,6 +47,8 @@ record ClusterSettings(
         ONE
     }
 
+    static final int DEFAULT_PORT = 23000;
+
     private static final int PORTS_OF_MEMBER = 10;
 
     /** One of ten ports of a member, or of the client, which is number 0. */

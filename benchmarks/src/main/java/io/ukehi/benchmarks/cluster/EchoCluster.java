@@ -5,7 +5,7 @@ import io.ukehi.internal.cli.load.EchoListener;
 import io.ukehi.internal.os.OwnDirectory;
 import io.ukehi.node.NodeContext;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,22 +94,15 @@ final class EchoCluster implements EchoClient
 
     private Process start(final int memberId) throws IOException
     {
-        final List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-        // The heap is for a whole cluster. A member touches only what it needs of it.
-        command.add("-XX:-AlwaysPreTouch");
-        command.add("-cp");
-        command.add(System.getProperty("java.class.path"));
-        command.add(MemberMain.class.getName());
-        command.add(system.title());
-        command.add(Integer.toString(memberId));
-        command.addAll(settings.toArguments());
-        return new ProcessBuilder(command)
+        return system.memberProcess(settings, memberId)
             .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(
-                settings.directories().get(0).resolve("member-" + memberId + ".out").toFile()))
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(outputOf(memberId).toFile()))
             .start();
+    }
+
+    private Path outputOf(final int memberId)
+    {
+        return settings.directories().getFirst().resolve("member-" + memberId + ".out");
     }
 
     private void startMembersThread()
@@ -131,13 +124,21 @@ final class EchoCluster implements EchoClient
         AgentRunner.startOnThread(membersRunner);
     }
 
-    private void awaitLeader()
+    private void awaitLeader() throws IOException
     {
         final long deadlineNs = System.nanoTime() + CONNECT_TIMEOUT_NS;
         while (client.leaderId() < 0)
         {
             poll(EchoListener.NONE);
             Thread.yield();
+            for (int i = 0; i < processes.size(); i++)
+            {
+                if (!processes.get(i).isAlive())
+                {
+                    throw new IllegalStateException(
+                        "member " + (i + 1) + " has ended:\n" + Files.readString(outputOf(i + 1)));
+                }
+            }
             if (System.nanoTime() - deadlineNs > 0)
             {
                 throw new IllegalStateException(system.title() + " has no leader");

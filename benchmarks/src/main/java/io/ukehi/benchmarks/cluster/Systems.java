@@ -20,6 +20,7 @@ final class Systems implements Iterable<String>
     {
         BY_NAME.put("aeron-echo", name -> new RawAeronSystem());
         BY_NAME.put("ukehi", name -> new UkehiSystem(name, Threading.NODE_THREAD));
+        BY_NAME.put(NodeSystem.TITLE, name -> new NodeSystem());
         BY_NAME.put(UkehiSystem.SECURE, name -> new UkehiSystem(name, Threading.NODE_THREAD));
         BY_NAME.put(UkehiSystem.IPC, name -> new UkehiSystem(name, Threading.NODE_THREAD));
         BY_NAME.put("ukehi-driver-thread", name -> new UkehiSystem(name, Threading.DRIVER_THREAD));

@@ -254,6 +254,10 @@ record UkehiSystem(String title, Threading threading, Level reads, Feed feed) im
     {
         final ClientContext context =
             clientContext(settings).securityDirectoryName(certificate(settings, "client", Role.WRITE));
+        if (NodeSystem.TITLE.equals(title))
+        {
+            context.clusterId(EchoStateMachine.CLUSTER_ID);
+        }
         if (IPC.equals(title))
         {
             context.endpoints(context.endpoints().replaceFirst("^1=[^,]*", "1=ipc"))

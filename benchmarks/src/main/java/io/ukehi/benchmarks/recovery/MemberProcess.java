@@ -2,6 +2,7 @@ package io.ukehi.benchmarks.recovery;
 
 import io.aeron.CommonContext;
 import io.ukehi.internal.http.StatusRequest;
+import io.ukehi.benchmarks.Launcher;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.internal.os.OwnDirectory;
 import java.io.IOException;
@@ -41,32 +42,13 @@ final class MemberProcess implements AutoCloseable
         settings = directory.resolve("node-" + id + ".properties");
         output = directory.resolve("node-" + id + ".out");
         files = MemberFiles.of(data);
-        builder = new ProcessBuilder(launcher.toString(), "node", "--config", settings.toString())
+        builder = new Launcher(launcher).node("--config", settings.toString())
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
         final Map<String, String> environment = builder.environment();
-        isolate(environment);
-        environment.put("UKEHI_NO_BUILD", "1");
         environment.put("UKEHI_DATA_DIR", data.toString());
         environment.put("UKEHI_JAVA_OPTS",
             "-XX:MaxDirectMemorySize=" + options.directMemory() + " " + String.join(" ", options.memberOptions));
-    }
-
-    /** Runs a launcher once, so that it builds and prepares its AOT cache as for a user, and not in a measurement. */
-    static void prepare(final Path launcher) throws IOException
-    {
-        final ProcessBuilder version = new ProcessBuilder(launcher.toString(), "--version").inheritIO();
-        isolate(version.environment());
-        if (0 != version.start().onExit().join().exitValue())
-        {
-            throw new IllegalStateException(launcher + " does not run: build that release first");
-        }
-    }
-
-    private static void isolate(final Map<String, String> environment)
-    {
-        environment.keySet().removeIf(name -> name.startsWith("UKEHI_") && !"UKEHI_NO_BUILD".equals(name));
-        environment.put("JAVA_HOME", System.getProperty("java.home"));
     }
 
     String address()

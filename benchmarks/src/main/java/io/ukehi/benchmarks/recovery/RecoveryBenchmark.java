@@ -1,5 +1,6 @@
 package io.ukehi.benchmarks.recovery;
 
+import io.ukehi.benchmarks.Launcher;
 import io.ukehi.client.UkehiClientException;
 import io.ukehi.internal.cli.common.StopSignal;
 import io.ukehi.internal.cli.trial.ScratchDirectory;
@@ -39,7 +40,7 @@ public final class RecoveryBenchmark implements Callable<Integer>
             {
                 final Path launcher = options.launchers.get(i).toAbsolutePath().normalize();
                 System.out.printf("%nlauncher %d: %s%n", i + 1, launcher);
-                MemberProcess.prepare(launcher);
+                new Launcher(launcher).prepare();
                 try (StoreCluster cluster = new StoreCluster(options, launcher, scratch.path(), signal))
                 {
                     prepare(cluster);

@@ -1,5 +1,6 @@
 package io.ukehi.benchmarks.recovery;
 
+import io.ukehi.benchmarks.Launcher;
 import io.ukehi.internal.cli.common.SecondsConverter;
 import io.ukehi.internal.cli.load.LoadGenerator;
 import io.ukehi.internal.settings.SettingList;
@@ -33,7 +34,7 @@ final class RecoveryOptions
     private static final int MAX_ROW_LENGTH = 1_000_000;
     private static final long BASE_DIRECT_MEMORY = 512L << 20;
 
-    @Option(names = "--launcher", paramLabel = "FILE", defaultValue = "${sys:io.ukehi.launcher:-./ukehi}",
+    @Option(names = "--launcher", paramLabel = "FILE", defaultValue = "${sys:" + Launcher.PROPERTY + ":-./ukehi}",
         description = "The script ukehi of a built tree or a package, which starts the members. Repeat the option " +
             "to compare releases with the first one.")
     List<Path> launchers;

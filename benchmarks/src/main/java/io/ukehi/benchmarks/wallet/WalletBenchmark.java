@@ -1,8 +1,10 @@
 package io.ukehi.benchmarks.wallet;
 
 import io.ukehi.benchmarks.Turns;
+import io.ukehi.benchmarks.cluster.ReferenceEcho;
 import io.ukehi.internal.cli.common.SecondsConverter;
 import io.ukehi.internal.cli.common.StopSignal;
+import io.ukehi.internal.cli.load.LoadResult;
 import io.ukehi.internal.cli.trial.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,11 +20,13 @@ import picocli.CommandLine.Option;
 
 /**
  * {@code ukehi bench wallet}: a service as the tutorial teaches it, with records, a key for each command, and a {@code
- * TypedClient}. A machine's speed drifts, so the clusters of several releases run at once and take turns.
+ * TypedClient}. A machine's speed drifts, so the clusters of several releases run at once and take turns. Aeron
+ * Cluster's echo comes last and alone, because its threads would take the CPUs during the turns of the others.
  */
 @Command(
     name = "wallet",
-    description = "Measures the tutorial's wallet on three processes, with a key for each transfer.",
+    description = "Measures the tutorial's wallet on three processes, with a key for each transfer and with a named " +
+        "sender, and then Aeron Cluster's echo.",
     mixinStandardHelpOptions = true,
     sortOptions = false,
     showDefaultValues = true)
@@ -64,7 +68,7 @@ public final class WalletBenchmark implements Callable<Integer>
     private final List<WalletCluster> clusters = new ArrayList<>();
 
     @Override
-    public Integer call() throws IOException
+    public Integer call() throws Exception
     {
         check();
         try (StopSignal signal = new StopSignal(CLEAN_UP_MS);
@@ -83,12 +87,13 @@ public final class WalletBenchmark implements Callable<Integer>
                 {
                     compare(inFlight, signal);
                 }
-                return 0;
             }
             finally
             {
                 CloseHelper.quietCloseAll(clusters);
             }
+            measureReference(scratch.path().resolve("reference"), signal);
+            return 0;
         }
         catch (final IllegalStateException ex)
         {
@@ -117,24 +122,41 @@ public final class WalletBenchmark implements Callable<Integer>
 
     private void compare(final int inFlight, final StopSignal signal) throws IOException
     {
-        for (int i = 0; i < clusters.size() && warmUpS > 0; i++)
+        // The last side is this release with a named sender. It shares most of its code with the side before it.
+        final int named = clusters.size();
+        for (int side = 0; side <= named && warmUpS > 0; side++)
         {
-            clusters.get(i).measure(inFlight, Duration.ofSeconds(warmUpS));
+            measure(side, inFlight, Duration.ofSeconds(warmUpS).dividedBy(named == side ? 3 : 1), signal);
         }
-        final Turns<WalletCluster.Turn> turns = Turns.take(clusters.size(), rounds, (side, round) ->
-        {
-            if (signal.isAsked())
-            {
-                throw new IllegalStateException("stopped by a signal");
-            }
-            return clusters.get(side).measure(inFlight, Duration.ofSeconds(turnS));
-        });
-        System.out.printf(Locale.ROOT, "%n%-34s%s%n", String.format(Locale.ROOT, "%,d in flight, medians of %d",
-            inFlight, rounds), null == beside ? "" : "       other        this       ratio");
+        final Turns<WalletCluster.Turn> turns =
+            Turns.take(named + 1, rounds, (side, round) -> measure(side, inFlight, Duration.ofSeconds(turnS), signal));
+        final String keyed = null == beside ? "        keys" : "       other        this       ratio";
+        printHead(inFlight, keyed + "      sender");
         print("transfers a second", turns, WalletCluster.Turn::perSecond);
         print("p50, us", turns, WalletCluster.Turn::p50Us);
         print("p99, us", turns, WalletCluster.Turn::p99Us);
         print("CPU time for a transfer, us", turns, WalletCluster.Turn::cpuUs);
+    }
+
+    private WalletCluster.Turn measure(
+        final int side, final int inFlight, final Duration duration, final StopSignal signal) throws IOException
+    {
+        checkRunning(signal);
+        return clusters.get(Math.min(side, clusters.size() - 1)).measure(inFlight, duration, clusters.size() == side);
+    }
+
+    private static void checkRunning(final StopSignal signal)
+    {
+        if (signal.isAsked())
+        {
+            throw new IllegalStateException("stopped by a signal");
+        }
+    }
+
+    private void printHead(final int inFlight, final String columns)
+    {
+        System.out.printf("%n%-34s%s%n", String.format(Locale.ROOT, "%,d in flight, medians of %d", inFlight, rounds),
+            columns);
     }
 
     private void print(
@@ -145,7 +167,38 @@ public final class WalletBenchmark implements Callable<Integer>
         {
             System.out.printf(Locale.ROOT, "%,12.1f", turns.median(side, figure));
         }
-        System.out.println(
-            null == beside ? "" : String.format(Locale.ROOT, "%12.2f", turns.ratio(1, 0, figure).median()));
+        System.out.printf(Locale.ROOT, "%s%,12.1f%n",
+            null == beside ? "" : String.format(Locale.ROOT, "%12.2f", turns.ratio(1, 0, figure).median()),
+            turns.median(clusters.size(), figure));
+    }
+
+    private void measureReference(final Path logs, final StopSignal signal) throws Exception
+    {
+        checkRunning(signal);
+        try (ReferenceEcho reference = new ReferenceEcho(logs))
+        {
+            for (final int inFlight : outstanding)
+            {
+                if (warmUpS > 0)
+                {
+                    reference.measure(inFlight, Duration.ofSeconds(warmUpS));
+                }
+                final Turns<LoadResult> turns = Turns.take(1, rounds, (side, round) ->
+                {
+                    checkRunning(signal);
+                    return reference.measure(inFlight, Duration.ofSeconds(turnS));
+                });
+                printHead(inFlight, "Aeron Cluster");
+                print("echoes of 64 bytes a second", turns.median(0, LoadResult::perSecond));
+                print("p50, us", turns.median(0, result -> result.micros(50)));
+                print("p99, us", turns.median(0, result -> result.micros(99)));
+                print("CPU time for an echo, us", turns.median(0, result -> result.cpuNsPerCommand() / 1e3));
+            }
+        }
+    }
+
+    private static void print(final String name, final double figure)
+    {
+        System.out.printf(Locale.ROOT, "  %-32s%,12.1f%n", name, figure);
     }
 }

@@ -76,12 +76,12 @@ final class WalletCluster implements AutoCloseable
         return directory.resolve("errors-" + process);
     }
 
-    Turn measure(final int inFlight, final Duration duration) throws IOException
+    Turn measure(final int inFlight, final Duration duration, final boolean isNamed) throws IOException
     {
         final long cpuBeforeNs = cpuNs();
         final long startNs = System.nanoTime();
         processes.getLast().getOutputStream().write(
-            (inFlight + " " + duration.toMillis() + "\n").getBytes(StandardCharsets.US_ASCII));
+            (inFlight + " " + duration.toMillis() + " " + isNamed + "\n").getBytes(StandardCharsets.US_ASCII));
         processes.getLast().getOutputStream().flush();
         final double[] figures = Stream.of(readLine().split(" ")).mapToDouble(Double::parseDouble).toArray();
         final double count = figures[0] * (System.nanoTime() - startNs) / 1e9;

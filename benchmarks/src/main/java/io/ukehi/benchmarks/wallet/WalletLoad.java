@@ -22,8 +22,9 @@ import org.HdrHistogram.Histogram;
 /**
  * The client of a cluster of {@link Wallet}s, in a process of its own. It uses only the API of 0.4.0.
  * <p>
- * It opens the accounts, and gives an empty answer. Then each line of its input names the transfers in flight and the
- * milliseconds of a turn. It answers with the rate, and with p50 and p99 in microseconds.
+ * It opens the accounts, and gives an empty answer. Then each line of its input names the transfers in flight, the
+ * milliseconds of a turn, and whether a named sender numbers the transfers in place of keys. It answers with the rate,
+ * and with p50 and p99 in microseconds.
  */
 final class WalletLoad
 {
@@ -39,13 +40,16 @@ final class WalletLoad
     }
 
     private final TypedClient<Wallet.Command, Wallet.Balance, Wallet.Result> wallet;
+    private final boolean isNamed;
     private final int accounts;
     private final SplittableRandom random = new SplittableRandom(1);
     private final Histogram latencies = new Histogram(3);
+    private long lastNumber;
 
-    private WalletLoad(final AsyncClient client, final int accounts)
+    private WalletLoad(final AsyncClient client, final boolean isNamed, final int accounts)
     {
         wallet = new TypedClient<>(client, Codecs.of(Wallet.Command.class, Wallet.Balance.class, Wallet.Result.class));
+        this.isNamed = isNamed;
         this.accounts = accounts;
     }
 
@@ -53,18 +57,25 @@ final class WalletLoad
     public static void main(final String[] args) throws IOException
     {
         final BufferedReader turns = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII));
-        try (AsyncClient client = AsyncClient.connect(
-            new ClientContext().embeddedDriver(true).endpoints(args[0]).connectTimeout(CONNECT_TIMEOUT)))
+        try (AsyncClient client = connect(args[0], null); AsyncClient sender = connect(args[0], "bench"))
         {
-            final WalletLoad load = new WalletLoad(client, Integer.parseInt(args[1]));
-            load.run(MANY, number -> number < load.accounts, load::deposit);
+            final WalletLoad keyed = new WalletLoad(client, false, Integer.parseInt(args[1]));
+            final WalletLoad named = new WalletLoad(sender, true, keyed.accounts);
+            keyed.run(MANY, number -> number < keyed.accounts, keyed::deposit);
             System.out.println(ANSWER);
             for (String turn = turns.readLine(); null != turn; turn = turns.readLine())
             {
                 final String[] words = turn.split(" ");
+                final WalletLoad load = Boolean.parseBoolean(words[2]) ? named : keyed;
                 System.out.println(ANSWER + load.measure(Integer.parseInt(words[0]), Long.parseLong(words[1])));
             }
         }
+    }
+
+    private static AsyncClient connect(final String endpoints, final String sender)
+    {
+        return AsyncClient.connect(new ClientContext().embeddedDriver(true).endpoints(endpoints).sender(sender)
+            .connectTimeout(CONNECT_TIMEOUT));
     }
 
     private String measure(final int inFlight, final long durationMs)
@@ -85,7 +96,8 @@ final class WalletLoad
         {
             final Wallet.Command command = commands.apply(number);
             final long sentNs = System.nanoTime();
-            calls.add(new Call(wallet.submit(RequestKey.of(command.key()), command), sentNs));
+            calls.add(new Call(isNamed ?
+                wallet.submit(++lastNumber, command) : wallet.submit(RequestKey.of(command.key()), command), sentNs));
             if (calls.size() == inFlight)
             {
                 await(calls.remove());
@@ -112,7 +124,7 @@ final class WalletLoad
 
     private String newKey()
     {
-        return new UUID(random.nextLong(), random.nextLong()).toString();
+        return isNamed ? "" : new UUID(random.nextLong(), random.nextLong()).toString();
     }
 
     static String account(final long number)
