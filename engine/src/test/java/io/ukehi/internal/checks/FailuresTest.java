@@ -129,9 +129,8 @@ class FailuresTest extends ThreeMembers
         assertAllHave(200);
     }
 
-    /** Its log then ends between the command and the record of its failure, and is committed up to its end. */
-    @Test
-    void shouldSkipAFailedCommandWhenANewMemberRestartsWhileItCatchesUp()
+    /** Its log then ends between a command and the record of its failure, and is committed up to its end. */
+    private void restartNewMemberWhileItCatchesUp()
     {
         begin(FailuresTest::faulty);
         final long index = offer("pay");
@@ -152,8 +151,25 @@ class FailuresTest extends ThreeMembers
         assertTrue(three.replica.raft().commitIndex() > index);
         assertNull(three.replica.raft().findings().nextFailure());
         three.start(new Build());
+    }
+
+    @Test
+    void shouldSkipAFailedCommandWhenANewMemberRestartsWhileItCatchesUp()
+    {
+        restartNewMemberWhileItCatchesUp();
         run(2000);
         assertAllHave(200);
+    }
+
+    @Test
+    void shouldApplyTheCommittedLogOfAMemberInDoubtThatHearsOfNoLeader()
+    {
+        restartNewMemberWhileItCatchesUp();
+        three.isDeaf = true;
+        run(100);
+        assertTrue(three.replica.appliedIndex() < three.replica.raft().commitIndex());
+        run(5000);
+        assertEquals(three.replica.raft().commitIndex(), three.replica.appliedIndex());
     }
 
     @Test

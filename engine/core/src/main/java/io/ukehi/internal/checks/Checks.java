@@ -35,6 +35,9 @@ import org.agrona.DirectBuffer;
  */
 public final class Checks implements EntryWatcher
 {
+    /** The election timeouts after its replay for which a member in doubt waits for a leader's commit index. */
+    private static final int LEADER_TIMEOUTS = 5;
+
     private final int memberId;
     private final Raft raft;
     private final RaftLog log;
@@ -51,6 +54,7 @@ public final class Checks implements EntryWatcher
 
     private long nowNs;
     private boolean isReplaying = true;
+    private long replayedNs;
     private boolean isShortOfSpace;
     /** The first commit index that this member has heard from a leader; 0 before that. */
     private long catchUpIndex;
@@ -126,6 +130,7 @@ public final class Checks implements EntryWatcher
             // A slow digest does no harm now. Later only the leader would take it, and lose its leadership.
             digester.hasDigest();
         }
+        replayedNs = isReplaying ? newNowNs : replayedNs;
         nowNs = newNowNs;
         newcomers.nowNs = newNowNs;
         isReplaying = isInReplay;
@@ -203,10 +208,14 @@ public final class Checks implements EntryWatcher
         return mayBeFarBehind() ? Math.min(raft.commitIndex(), raft.findings().result().index()) : raft.commitIndex();
     }
 
-    /** A new member is in doubt until it has caught up. It may have restarted between an entry and its failure. */
+    /**
+     * A new member is in doubt until it has caught up. It may have restarted between an entry and its failure. Without
+     * a leader it waits only for a moment, because an operator may then need its whole state for a backup.
+     */
     private boolean mayBeFarBehind()
     {
-        return 0 == leaderIndex && DoubtStore.NO_DOUBT != raft.doubtfulTo() && policy.isOn() && areAgreed();
+        return 0 == leaderIndex && DoubtStore.NO_DOUBT != raft.doubtfulTo() && policy.isOn() && areAgreed() &&
+            nowNs - replayedNs < LEADER_TIMEOUTS * raft.longestTimeoutNs();
     }
 
     /**
