@@ -78,6 +78,11 @@ final class SnapshotSchedule
     private long failedSurplus = Long.MIN_VALUE;
     /** The room that this snapshot had, and that is free again when its files are deleted. */
     private long failedFreeLength = Long.MAX_VALUE;
+    /**
+     * The free length at the beginning of the last snapshot, if that was taken for new room. Under a quota the file
+     * system shows room that the member may not use, and the same room must not start one attempt after the other.
+     */
+    private long triedFreeLength;
     private boolean isTimed;
     private long lastNs;
     private long lastBytes;
@@ -324,6 +329,7 @@ final class SnapshotSchedule
         isUnfinished = false;
         hasFailed = false;
         failedSurplus = Long.MIN_VALUE;
+        triedFreeLength = hasNewRoom() ? freeLength : 0;
         failedFreeLength = Long.MAX_VALUE;
         retryNs = Math.clamp(2 * retryNs, MIN_RETRY_NS, MAX_RETRY_NS);
         lastNs = nowNs;
@@ -344,7 +350,6 @@ final class SnapshotSchedule
     void onDiskFull(final long writtenLength)
     {
         failedSurplus = writtenLength - begunSize;
-        // If much is free, a quota or the inodes have run out. The free length then says nothing about new room.
-        failedFreeLength = freeLength - writtenLength > stateLength ? Long.MAX_VALUE : freeLength + writtenLength;
+        failedFreeLength = Math.max(Math.max(freeLength, writtenLength), triedFreeLength);
     }
 }

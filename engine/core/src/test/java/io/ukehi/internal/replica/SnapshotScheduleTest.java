@@ -345,7 +345,8 @@ class SnapshotScheduleTest
         schedule.isAtOwnTime = true;
         schedule.stateLength = 100_000;
         schedule.onBegun(0, 0);
-        schedule.freeLength = 0;
+        // The last look at the disk was before this short attempt.
+        schedule.freeLength = 50_000;
         schedule.onDiskFull(50_000);
         schedule.onFailed(0);
         assertFalse(schedule.isDue(700, 0, 10, null, 0));
@@ -356,20 +357,24 @@ class SnapshotScheduleTest
 
     /** The file system shows free space that the member may not use. */
     @ParameterizedTest
-    @ValueSource(longs = {105_000, 1_000_000})
-    void shouldNotTakeTheFilesOfAnAttemptUnderAQuotaForNewRoom(final long freeLength)
+    @ValueSource(longs = {70_000, 1_000_000})
+    void shouldTryTheSameRoomOnlyOnceUnderAQuota(final long freeLength)
     {
         final SnapshotSchedule schedule = byBytes(100_000).schedule;
         schedule.isAtOwnTime = true;
         schedule.stateLength = 10_000;
-        schedule.onBegun(0, 0);
-        schedule.freeLength = freeLength - 50_000;
-        schedule.onDiskFull(50_000);
-        schedule.onFailed(0);
-
         schedule.freeLength = freeLength;
+        for (int attempt = 0; attempt < 2; attempt++)
+        {
+            schedule.onBegun(0, 0);
+            schedule.freeLength = freeLength - 50_000;
+            schedule.onDiskFull(50_000);
+            schedule.onFailed(0);
+            schedule.freeLength = freeLength;
+        }
         assertFalse(schedule.isDue(700, 0, 10, null, 0));
+
         schedule.freeLength = 2_000_000;
-        assertEquals(freeLength < 1_000_000, schedule.isDue(700, 0, 10, null, 0));
+        assertTrue(schedule.isDue(700, 0, 10, null, 0));
     }
 }
