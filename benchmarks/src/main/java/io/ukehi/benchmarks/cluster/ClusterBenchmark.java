@@ -131,7 +131,7 @@ public final class ClusterBenchmark implements Callable<Integer>
         description = "Shortest election timeout in milliseconds; 0: each system's default.")
     private int electionTimeoutMs;
 
-    @Option(names = "--peers", description = "all: every system there is, instead of --systems.")
+    @Option(names = "--peers", description = "all: every system but " + NodeSystem.TITLE + ", instead of --systems.")
     private String peers;
 
     @Option(names = "--output", description = "Directory for results.json, .hgrm and pictures.")
@@ -229,13 +229,22 @@ public final class ClusterBenchmark implements Callable<Integer>
             // Members that share one driver replicate without the probes that find a loss early.
             layouts = isGiven("--drivers") ? layouts : List.of(ClusterSettings.Layout.PER_NODE);
         }
+        if (isFirstMinute)
+        {
+            return callForFirstMinute();
+        }
+        if (systems.contains(NodeSystem.TITLE) && layouts.contains(ClusterSettings.Layout.ONE))
+        {
+            throw new ParameterException(spec.commandLine(),
+                "Each member of " + NodeSystem.TITLE + " has its own media driver: add --drivers PER_NODE");
+        }
         if (isCheck)
         {
             prepareCheck();
         }
         if ("all".equals(peers))
         {
-            systems = Systems.names();
+            systems = Systems.names().stream().filter(name -> !NodeSystem.TITLE.equals(name)).toList();
         }
         if (isWithStages)
         {
@@ -249,14 +258,26 @@ public final class ClusterBenchmark implements Callable<Integer>
         {
             return callWithGroups();
         }
-        if (isFirstMinute)
-        {
-            return callForFirstMinute();
-        }
         if (kills > 0 || isIdleShare)
         {
             return callWithoutLoad();
         }
+        measureRounds();
+        table.print(System.out);
+        if (isWithStages)
+        {
+            printStages();
+        }
+        if (null != output)
+        {
+            ResultFiles.write(table, output);
+            new Pictures(table, output).draw();
+        }
+        return !isCheck || new Check(table).run(System.out) ? 0 : 1;
+    }
+
+    private void measureRounds() throws Exception
+    {
         for (int round = 1; round <= rounds; round++)
         {
             // A disk's speed drifts as much as the systems' does. The check does not use the floor.
@@ -275,17 +296,6 @@ public final class ClusterBenchmark implements Callable<Integer>
                 }
             }
         }
-        table.print(System.out);
-        if (isWithStages)
-        {
-            printStages();
-        }
-        if (null != output)
-        {
-            ResultFiles.write(table, output);
-            new Pictures(table, output).draw();
-        }
-        return !isCheck || new Check(table).run(System.out) ? 0 : 1;
     }
 
     private boolean isLossy()
@@ -452,19 +462,25 @@ public final class ClusterBenchmark implements Callable<Integer>
     private Integer callForFirstMinute() throws Exception
     {
         final long rate = isGiven("--rate") ? rates.getFirst() : FirstMinute.DEFAULT_RATE;
-        if (rate < 1 || kills > 0 || isIdleShare || isCheck || isWithStages)
+        if (rate < 1)
         {
-            throw new ParameterException(spec.commandLine(), "--first-minute needs a --rate of 1 or more, and goes " +
-                "with none of --failover, --idle-share, --check and --stages");
+            throw new ParameterException(spec.commandLine(), "--first-minute needs a --rate of 1 or more");
         }
-        isProcessEach = true;
+        for (final String option : List.of("--check", "--groups", "--failover", "--idle-share", "--stages", "--peers",
+            "--output", "--ipc", "--drivers", "--model-fsync", "--model-writes", "--model-slice"))
+        {
+            if (isGiven(option))
+            {
+                throw new ParameterException(spec.commandLine(), "You cannot combine --first-minute with " + option);
+            }
+        }
         final ClusterSettings settings = settings(
             ClusterSettings.Layout.PER_NODE, isGiven("--durability") ? durabilities.getFirst() : Durability.BATCH);
         for (int round = 1; round <= (isGiven("--rounds") ? rounds : 2); round++)
         {
             for (final String name : isGiven("--systems") ? systems : List.of(NodeSystem.TITLE, Systems.REFERENCE))
             {
-                try (EchoCluster cluster = launch(Systems.named(name), settings))
+                try (EchoCluster cluster = EchoCluster.launchOrRetry(Systems.named(name), settings, true))
                 {
                     System.out.printf("round %d  %s, %s, %d commands a second%n",
                         round, name, settings.durability(), rate);
@@ -517,7 +533,7 @@ public final class ClusterBenchmark implements Callable<Integer>
 
     private void measure(final int round, final EchoSystem system, final ClusterSettings settings) throws Exception
     {
-        try (EchoCluster cluster = launch(system, settings))
+        try (EchoCluster cluster = EchoCluster.launchOrRetry(system, settings, isProcessEach))
         {
             for (final Scenario scenario : scenarios(settings))
             {
@@ -550,20 +566,6 @@ public final class ClusterBenchmark implements Callable<Integer>
         final int longestS = 1 == round || isProcessEach ? LONGEST_WARM_UP_S : LONGEST_REPEATED_WARM_UP_S;
         return isCheck || isGiven("--warmup") ?
             WarmUp.fixed(leastNs) : WarmUp.untilQuiet(leastNs, TimeUnit.SECONDS.toNanos(longestS));
-    }
-
-    /** A system that now and then finds no leader, as Aeron Cluster does, must not waste the earlier rounds. */
-    private EchoCluster launch(final EchoSystem system, final ClusterSettings settings) throws Exception
-    {
-        try
-        {
-            return EchoCluster.launch(system, settings, isProcessEach);
-        }
-        catch (final RuntimeException ex)
-        {
-            System.out.printf("%s did not start, and is started once more: %s%n", system.title(), ex.getMessage());
-            return EchoCluster.launch(system, settings, isProcessEach);
-        }
     }
 
     private List<Scenario> scenarios(final ClusterSettings settings)

@@ -92,6 +92,21 @@ final class EchoCluster implements EchoClient
         }
     }
 
+    /** A system that now and then finds no leader, as Aeron Cluster does, must not waste the earlier rounds. */
+    static EchoCluster launchOrRetry(
+        final EchoSystem system, final ClusterSettings settings, final boolean isProcessEach) throws Exception
+    {
+        try
+        {
+            return launch(system, settings, isProcessEach);
+        }
+        catch (final RuntimeException ex)
+        {
+            System.out.printf("%s did not start, and is started once more: %s%n", system.title(), ex.getMessage());
+            return launch(system, settings, isProcessEach);
+        }
+    }
+
     private Process start(final int memberId) throws IOException
     {
         return system.memberProcess(settings, memberId)

@@ -86,7 +86,10 @@ final class FirstMinute implements LoadObserver
 
     private void readTimes()
     {
-        times.add(new Times(System.nanoTime(), members.totalNs(), tool.totalNs(), stolenNs()));
+        final double stolenNs = stolenNs();
+        // Without /proc, a CompilerTime knows only this process.
+        final double membersNs = Double.isNaN(stolenNs) ? Double.NaN : members.totalNs();
+        times.add(new Times(System.nanoTime(), membersNs, tool.totalNs(), stolenNs));
     }
 
     /** The time for which the host has not run this machine's CPUs; NaN without Linux. */

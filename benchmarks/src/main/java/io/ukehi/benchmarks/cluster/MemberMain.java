@@ -1,9 +1,8 @@
 package io.ukehi.benchmarks.cluster;
 
 import java.util.Arrays;
-import java.util.concurrent.CountDownLatch;
 
-/** A member in a process of its own, until it is killed. */
+/** A member in a process of its own, until it is killed or its parent has ended. */
 final class MemberMain
 {
     private MemberMain()
@@ -17,6 +16,7 @@ final class MemberMain
         final EchoSystem system = Systems.named(args[0]);
         final int memberId = Integer.parseInt(args[1]);
         system.launchMember(ClusterSettings.parse(Arrays.asList(args).subList(2, args.length)), memberId);
-        new CountDownLatch(1).await();
+        System.in.readAllBytes();
+        Runtime.getRuntime().halt(0);
     }
 }

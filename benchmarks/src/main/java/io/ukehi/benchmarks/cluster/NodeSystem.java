@@ -3,7 +3,6 @@ package io.ukehi.benchmarks.cluster;
 import io.ukehi.benchmarks.Launcher;
 import io.ukehi.internal.cli.load.EchoClient;
 import io.ukehi.internal.client.Member;
-import io.ukehi.internal.os.OwnDirectory;
 import io.ukehi.node.NodeContext;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -32,10 +31,6 @@ final class NodeSystem implements EchoSystem
     @Override
     public ProcessBuilder memberProcess(final ClusterSettings settings, final int memberId) throws IOException
     {
-        if (settings.isIpcClient())
-        {
-            throw new IllegalArgumentException(TITLE + " has media drivers of its own, so it does not go with --ipc");
-        }
         if (1 == memberId)
         {
             launcher.prepare();
@@ -47,8 +42,7 @@ final class NodeSystem implements EchoSystem
         environment.put("UKEHI_MEMBERS", context.members());
         environment.put("UKEHI_DATA_DIR", context.dataDirectoryName());
         environment.put("UKEHI_DURABILITY", settings.durability().name());
-        environment.put("UKEHI_AERON_DIR", settings.aeronDirectory() + "-" + memberId);
-        OwnDirectory.delete(Path.of(environment.get("UKEHI_AERON_DIR")));
+        environment.put("UKEHI_AERON_DIR", settings.driverDirectory(memberId));
         if (null != settings.idle())
         {
             environment.put("UKEHI_IDLE_STRATEGY", settings.idle().name());

@@ -24,7 +24,8 @@ public final class ReferenceEcho implements AutoCloseable
     /** @param directory for the logs. It is removed at the end. */
     public ReferenceEcho(final Path directory) throws Exception
     {
-        cluster = EchoCluster.launch(Systems.named(Systems.REFERENCE), new ClusterSettings(
+        Drivers.setProperties(true);
+        cluster = EchoCluster.launchOrRetry(Systems.named(Systems.REFERENCE), new ClusterSettings(
             MEMBERS, ClusterSettings.Layout.PER_NODE, Durability.BATCH, null, false, List.of(directory),
             Drivers.directory(), ClusterSettings.DEFAULT_PORT, 0, null), true);
     }

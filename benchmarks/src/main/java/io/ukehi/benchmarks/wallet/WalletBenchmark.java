@@ -83,9 +83,12 @@ public final class WalletBenchmark implements Callable<Integer>
                 start(new WalletCluster(null, scratch.path().resolve("this"), flags));
                 System.out.println("The members keep each key for " + WalletMember.KEY_RETENTION.toSeconds() + " s. " +
                     "A longer retention needs more memory, and makes the snapshots longer.");
-                for (final int inFlight : outstanding)
+                for (final boolean isNamed : List.of(false, true))
                 {
-                    compare(inFlight, signal);
+                    for (final int inFlight : outstanding)
+                    {
+                        compare(inFlight, isNamed, signal);
+                    }
                 }
             }
             finally
@@ -120,29 +123,24 @@ public final class WalletBenchmark implements Callable<Integer>
         cluster.start(accounts);
     }
 
-    private void compare(final int inFlight, final StopSignal signal) throws IOException
+    private void compare(final int inFlight, final boolean isNamed, final StopSignal signal) throws IOException
     {
-        // The last side is this release with a named sender. It shares most of its code with the side before it.
-        final int named = clusters.size();
-        for (int side = 0; side <= named && warmUpS > 0; side++)
+        // A named sender comes second, and most of its code is compiled by then.
+        for (int i = 0; i < clusters.size() && warmUpS > 0; i++)
         {
-            measure(side, inFlight, Duration.ofSeconds(warmUpS).dividedBy(named == side ? 3 : 1), signal);
+            checkRunning(signal);
+            clusters.get(i).measure(inFlight, Duration.ofSeconds(warmUpS).dividedBy(isNamed ? 3 : 1), isNamed);
         }
-        final Turns<WalletCluster.Turn> turns =
-            Turns.take(named + 1, rounds, (side, round) -> measure(side, inFlight, Duration.ofSeconds(turnS), signal));
-        final String keyed = null == beside ? "        keys" : "       other        this       ratio";
-        printHead(inFlight, keyed + "      sender");
-        print("transfers a second", turns, WalletCluster.Turn::perSecond);
+        final Turns<WalletCluster.Turn> turns = Turns.take(clusters.size(), rounds, (side, round) ->
+        {
+            checkRunning(signal);
+            return clusters.get(side).measure(inFlight, Duration.ofSeconds(turnS), isNamed);
+        });
+        printHead(inFlight, null == beside ? "" : "       other        this       ratio");
+        print(isNamed ? "a second, by a named sender" : "transfers a second", turns, WalletCluster.Turn::perSecond);
         print("p50, us", turns, WalletCluster.Turn::p50Us);
         print("p99, us", turns, WalletCluster.Turn::p99Us);
         print("CPU time for a transfer, us", turns, WalletCluster.Turn::cpuUs);
-    }
-
-    private WalletCluster.Turn measure(
-        final int side, final int inFlight, final Duration duration, final StopSignal signal) throws IOException
-    {
-        checkRunning(signal);
-        return clusters.get(Math.min(side, clusters.size() - 1)).measure(inFlight, duration, clusters.size() == side);
     }
 
     private static void checkRunning(final StopSignal signal)
@@ -167,9 +165,8 @@ public final class WalletBenchmark implements Callable<Integer>
         {
             System.out.printf(Locale.ROOT, "%,12.1f", turns.median(side, figure));
         }
-        System.out.printf(Locale.ROOT, "%s%,12.1f%n",
-            null == beside ? "" : String.format(Locale.ROOT, "%12.2f", turns.ratio(1, 0, figure).median()),
-            turns.median(clusters.size(), figure));
+        System.out.println(
+            null == beside ? "" : String.format(Locale.ROOT, "%12.2f", turns.ratio(1, 0, figure).median()));
     }
 
     private void measureReference(final Path logs, final StopSignal signal) throws Exception
@@ -179,9 +176,10 @@ public final class WalletBenchmark implements Callable<Integer>
         {
             for (final int inFlight : outstanding)
             {
-                if (warmUpS > 0)
+                for (int second = 0; second < warmUpS; second += turnS)
                 {
-                    reference.measure(inFlight, Duration.ofSeconds(warmUpS));
+                    checkRunning(signal);
+                    reference.measure(inFlight, Duration.ofSeconds(turnS));
                 }
                 final Turns<LoadResult> turns = Turns.take(1, rounds, (side, round) ->
                 {
