@@ -1,5 +1,6 @@
 package io.ukehi.table;
 
+import io.ukehi.internal.bounded.Memory;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -14,7 +15,7 @@ final class CopiedBytes
     void set(final DirectBuffer source, final int offset, final int length)
     {
         resize(length);
-        buffer.putBytes(0, source, offset, length);
+        Memory.read(source, offset, bytes, 0, length);
     }
 
     /** Sets the length. The content stays unless the copy is longer than ever before. */

@@ -27,6 +27,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class TableCursor
 {
+    /** A walk that goes beyond its first row waits for the memory of so many rows at once. */
+    private static final int FETCHED_ROWS = 8;
+
     private enum State
     {
         BEFORE_FIRST, AT_ROW, ENDED
@@ -44,6 +47,7 @@ public final class TableCursor
     // The place of the row in the tree, which is valid while the table has this layout.
     private long place;
     private long layout;
+    private int stepCount;
 
     /** Creates a cursor, for {@link BufferTable#ascending} and the methods like it. */
     public TableCursor()
@@ -56,6 +60,7 @@ public final class TableCursor
         isAscending = isUpwards;
         period = table.tables.access.period();
         state = State.BEFORE_FIRST;
+        stepCount = 0;
         lower.isSet = false;
         upper.isSet = false;
         return this;
@@ -159,6 +164,10 @@ public final class TableCursor
             return seek(key, true);
         }
         rows.tree.resume(place);
+        if (0 == stepCount++ % FETCHED_ROWS && rows.tables.cache.isWorthFetching())
+        {
+            rows.tree.fetchAhead(FETCHED_ROWS, isAscending);
+        }
         return isAscending ? rows.tree.seekNext() : rows.tree.seekPrevious();
     }
 

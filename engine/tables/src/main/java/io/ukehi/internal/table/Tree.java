@@ -44,7 +44,7 @@ public final class Tree
     private long insertions = 0;
     private long scanLeaf;
     private int scanSlot;
-    /** Keeps the JIT from dropping the reads of {@link #seekNextOfMany}. */
+    /** Keeps the JIT from dropping the reads of {@link #seekNextOfMany} and {@link #fetchAhead}. */
     private long touched;
 
     public Tree(final Arena arena)
@@ -424,6 +424,14 @@ public final class Tree
     public long place()
     {
         return scanLeaf << SLOT_BITS | scanSlot;
+    }
+
+    /** Reads up to so many further records of the walk's leaf at once, in its direction, as in a long walk. */
+    public void fetchAhead(final int count, final boolean isAscending)
+    {
+        final int from = isAscending ? scanSlot + 1 : Math.max(0, scanSlot - count);
+        final int to = isAscending ? Math.min(nodes.count(scanLeaf), from + count) : scanSlot;
+        touched += nodes.touchRecords(scanLeaf, from, to);
     }
 
     /** Continues a walk at its {@link #place()}. */
