@@ -72,6 +72,12 @@ final class LogReads
         {
             end = segment.after(begin);
             index = fromIndex + 1;
+            // Each step of the walk waits for memory, so it begins as late as it can.
+            if (segment.knownIndex(toIndex) > index && segment.knownPosition(toIndex) - begin <= maxBytes)
+            {
+                end = segment.knownPosition(toIndex);
+                index = segment.knownIndex(toIndex);
+            }
             while (index <= toIndex)
             {
                 final int after = segment.after(end);

@@ -13,7 +13,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 
 /**
- * One file of the log: header, frames, zeros. It remembers the position of every 1024th entry. Readers usually continue
+ * One file of the log: header, frames, zeros. It remembers the position of every 128th entry. Readers usually continue
  * after their last entry, so they rarely search; a search walks over the frames between.
  * <p>
  * Only the duty-cycle thread writes it. Bytes before {@link #end} do not change until a truncation, so the flusher may
@@ -21,7 +21,7 @@ import java.util.BitSet;
  */
 final class LogSegment
 {
-    private static final int SPARSE_SHIFT = 10;
+    private static final int SPARSE_SHIFT = 7;
     private static final long SPARSE_MASK = (1 << SPARSE_SHIFT) - 1;
     private static final int INITIAL_POSITIONS = 16;
 
