@@ -14,7 +14,7 @@ public final class SteppedClient
     public final AsyncClient client;
 
     private final Queue<Runnable> completions = new ArrayDeque<>();
-    private final List<AsyncSubscription> subscriptions = new ArrayList<>();
+    private final List<MessageQueue> subscriptions = new ArrayList<>();
     private final ClientCore core;
     private final int maxWaitingBytes;
     private Admission admission;
@@ -24,11 +24,11 @@ public final class SteppedClient
     public SteppedClient(final ClientContext ctx, final int maxWaitingBytes)
     {
         this.maxWaitingBytes = maxWaitingBytes;
-        core = ClientThreads.open(ctx);
-        client = new AsyncClient(ctx, this::start);
+        core = UkehiClient.openCore(ctx, null != ctx.sender());
+        client = new AsyncClient(core.settings(), this::start);
     }
 
-    private AsyncClient.Runner start(final Admission ofClient)
+    private Runner start(final Admission ofClient)
     {
         admission = ofClient;
         calls = new AsyncCalls(admission, (length, completion) -> completions.add(() ->
@@ -60,7 +60,7 @@ public final class SteppedClient
     /** Gives each subscription's listener up to so many events. */
     public void deliver(final int maxCount)
     {
-        for (final AsyncSubscription subscription : List.copyOf(subscriptions))
+        for (final MessageQueue subscription : List.copyOf(subscriptions))
         {
             for (int i = 0; i < maxCount && subscription.deliverNext(); i++)
             {
@@ -71,12 +71,12 @@ public final class SteppedClient
 
     public ClientStats stats()
     {
-        return core.stats;
+        return new ClientStats(core.counts());
     }
 
     public long sessionId()
     {
-        return core.session.life.ownedId();
+        return core.session().lifecycle().ownedId();
     }
 
     /** What the client's thread does when the calls in flight have had their time. */
@@ -89,7 +89,7 @@ public final class SteppedClient
         deliver(1);
     }
 
-    private final class Steps implements AsyncClient.Runner
+    private final class Steps implements Runner
     {
         @Override
         public void wake()
@@ -109,9 +109,9 @@ public final class SteppedClient
         }
 
         @Override
-        public AsyncSubscription startSubscription()
+        public MessageQueue startSubscription()
         {
-            subscriptions.add(new AsyncSubscription(maxWaitingBytes, this::wake, error -> {}));
+            subscriptions.add(new MessageQueue(maxWaitingBytes, this::wake, error -> {}));
             return subscriptions.getLast();
         }
 

@@ -17,6 +17,7 @@ final class Admission
     final Queue<MessageFeed> feeds = new ConcurrentLinkedQueue<>();
     final NumberedCalls numbered = new NumberedCalls();
 
+    final Exceptions exceptions;
     private final int maxCount;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition hasRoom = lock.newCondition();
@@ -25,9 +26,10 @@ final class Admission
     private volatile boolean isClosed;
     private volatile Throwable abortCause;
 
-    Admission(final int maxCount)
+    Admission(final int maxCount, final Exceptions exceptions)
     {
         this.maxCount = maxCount;
+        this.exceptions = exceptions;
     }
 
     /**
@@ -36,12 +38,12 @@ final class Admission
      * @param isCallback whether the caller is a thread of the client. These make the room, so they cannot wait for it.
      * @return null, or else why the call is not taken.
      */
-    UkehiClientException admit(final AsyncCall<?> call, final boolean isCallback)
+    RuntimeException admit(final AsyncCall<?> call, final boolean isCallback)
     {
         lock.lock();
         try
         {
-            final UkehiClientException refusal = awaitRoom(call.rules.timeoutNs, isCallback);
+            final RuntimeException refusal = awaitRoom(call.rules.timeoutNs, isCallback);
             if (null == refusal)
             {
                 calls.add(call);
@@ -60,7 +62,7 @@ final class Admission
         }
     }
 
-    private UkehiClientException awaitRoom(final long waitNs, final boolean isCallback)
+    private RuntimeException awaitRoom(final long waitNs, final boolean isCallback)
     {
         final int factor = isCallback ? 2 : 1;
         long leftNs = isCallback ? 0 : waitNs;
@@ -68,9 +70,9 @@ final class Admission
         {
             if (leftNs <= 0)
             {
-                return new ClientTimeoutException("no room for the call" +
+                return exceptions.timeout("no room for the call" +
                     (isCallback ? " of a callback" : Explanations.within(waitNs)) + ": " + count + " calls with " +
-                    bytes + " bytes are in flight (" + ClientContext.MAX_OUTSTANDING_PROP_NAME + ")");
+                    bytes + " bytes are in flight (ukehi.client.max.outstanding)");
             }
             try
             {
@@ -79,7 +81,7 @@ final class Admission
             catch (final InterruptedException ex)
             {
                 Thread.currentThread().interrupt();
-                return new UkehiClientException("interrupted while waiting for room; nothing was applied", ex);
+                return exceptions.general("interrupted while waiting for room; nothing was applied", ex);
             }
         }
         return isClosed ? closed() : null;
@@ -131,10 +133,9 @@ final class Admission
     }
 
     /** The refusal of a closed client. */
-    UkehiClientException closed()
+    RuntimeException closed()
     {
-        final UkehiClientException closed = Explanations.closed();
-        return null == abortCause ? closed : new UkehiClientException(closed.getMessage(), abortCause);
+        return exceptions.closed(abortCause);
     }
 
     boolean isClosed()

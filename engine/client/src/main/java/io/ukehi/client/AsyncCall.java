@@ -1,6 +1,8 @@
 package io.ukehi.client;
 
+import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.once.Sender;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -44,7 +46,7 @@ abstract sealed class AsyncCall<T>
         /** Makes the result, or throws why there is none. */
         final Function<Ended, T> result;
         /** Null while no query waits for this command. */
-        List<Query> waitingQueries;
+        List<Query<?>> waitingQueries;
         /** Whether its future is complete, and the callbacks have returned. */
         volatile boolean isHandled;
 
@@ -58,7 +60,7 @@ abstract sealed class AsyncCall<T>
         /** Whether the cluster has answered it. */
         boolean isCommitted()
         {
-            return null != call.outcome && Outcome.UNKNOWN != call.outcome;
+            return null != call.code && ReplyCode.NULL_VAL != call.code;
         }
 
         long number()
@@ -66,24 +68,28 @@ abstract sealed class AsyncCall<T>
             return call.head.number();
         }
 
-        void addWaiting(final Query query)
+        void addWaiting(final Query<?> query)
         {
             waitingQueries = null == waitingQueries ? new ArrayList<>() : waitingQueries;
             waitingQueries.add(query);
         }
     }
 
-    static final class Query extends AsyncCall<QueryAnswer>
+    static final class Query<T> extends AsyncCall<T>
     {
         final ReadCall call;
         /** The last command of its thread; null if the query waits for none. */
         final Command<?> before;
+        final Submitter.AnswerMapper<T> result;
 
-        Query(final ReadCall call, final int length, final boolean isOwn, final Command<?> before)
+        Query(
+            final ReadCall call, final int length, final boolean isOwn, final Command<?> before,
+            final Submitter.AnswerMapper<T> result)
         {
             super(call, length, isOwn);
             this.call = call;
             this.before = before;
+            this.result = result;
         }
     }
 

@@ -1,10 +1,16 @@
 package io.ukehi.client;
 
+import io.ukehi.codecs.client.QueryCode;
+import io.ukehi.codecs.client.ReplyCode;
+import io.ukehi.internal.client.OutcomeSink;
+import io.ukehi.internal.os.DirectBuffers;
+import org.agrona.DirectBuffer;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.concurrent.NanoClock;
 import io.ukehi.client.AsyncCall.Command;
 import io.ukehi.client.AsyncCall.NameWait;
 import io.ukehi.client.AsyncCall.Query;
-import io.ukehi.codecs.client.QueryCode;
-import io.ukehi.codecs.client.ReplyCode;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -16,8 +22,6 @@ import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import org.agrona.DirectBuffer;
-import org.agrona.collections.Long2ObjectHashMap;
 
 /**
  * The duty cycle of an {@link AsyncClient}. It decides whose turn it is, and each {@link ClientCall} decides the rest.
@@ -28,7 +32,7 @@ import org.agrona.collections.Long2ObjectHashMap;
  * </pre>
  * Only the client's thread uses this class, and nothing here waits. Times are in nanoseconds.
  */
-final class AsyncCalls
+final class AsyncCalls implements OutcomeSink
 {
     /** A member refuses queries of a client that has more than this many in flight. */
     private static final int MAX_ACTIVE_QUERIES = 256;
@@ -42,17 +46,18 @@ final class AsyncCalls
 
     /** Null until the client's thread has opened it. */
     private ClientCore core;
+    private Session session;
+    private NanoClock clock;
+    private Explanations explain;
     private final Admission admission;
     private final NumberedCalls numbered;
     private final Ends ends;
-    private final ReplyListener replyListener = this::onReply;
-    private final QueryListener queryListener = this::onAnswer;
     private final SequencedSet<Command<?>> unsent = new LinkedHashSet<>();
     private final SequencedMap<Long, Command<?>> sent = new LinkedHashMap<>();
-    private final Queue<Query> ready = new ArrayDeque<>();
-    private final List<Query> active = new ArrayList<>();
+    private final Queue<Query<?>> ready = new ArrayDeque<>();
+    private final List<Query<?>> active = new ArrayList<>();
     /** The active queries that have an attempt in flight, by the id of that attempt. */
-    private final Long2ObjectHashMap<Query> asked = new Long2ObjectHashMap<>();
+    private final Long2ObjectHashMap<Query<?>> asked = new Long2ObjectHashMap<>();
     private final List<NameWait> nameWaits = new ArrayList<>();
     private final List<MessageFeed> feeds = new ArrayList<>();
     /** The calls with their own timeouts, by deadline. */
@@ -72,14 +77,9 @@ final class AsyncCalls
     void start(final ClientCore openedCore)
     {
         core = openedCore;
-    }
-
-    static byte[] copy(final DirectBuffer buffer, final int offset, final int length)
-    {
-        buffer.boundsCheck(offset, length);
-        final byte[] bytes = new byte[length];
-        buffer.getBytes(offset, bytes);
-        return bytes;
+        session = core.session();
+        clock = core.settings().nanoClock();
+        explain = new Explanations(core, admission.exceptions);
     }
 
     boolean isEmpty()
@@ -92,21 +92,21 @@ final class AsyncCalls
     {
         if (admission.isClosed())
         {
-            core.session.commands.unhandled.onClosing();
+            session.unhandled().onClosing();
         }
         int workCount = takeAdmitted();
-        final long nowNs = core.clock.nanoTime();
-        numbered.holdUnhandled(core.session.commands, nowNs);
+        final long nowNs = clock.nanoTime();
+        numbered.holdUnhandled(session, nowNs);
         while (!unsent.isEmpty() && offer(unsent.getFirst(), nowNs))
         {
             workCount++;
         }
-        numbered.holdUnhandled(core.session.commands, nowNs);
+        numbered.holdUnhandled(session, nowNs);
         for (; !ready.isEmpty() && active.size() < MAX_ACTIVE_QUERIES; workCount++)
         {
             active.add(ready.remove());
         }
-        for (final Query query : active)
+        for (final Query<?> query : active)
         {
             advance(query, nowNs);
         }
@@ -114,8 +114,8 @@ final class AsyncCalls
         {
             feeds.removeIf(feed -> !feed.doWork(nowNs));
         }
-        workCount += core.poll(replyListener, queryListener, true);
-        core.listeners.rethrow();
+        workCount += core.poll(this, true);
+        core.listeners().rethrow();
         // After the poll, so that no call ends whose result has arrived.
         workCount += endWaits(nowNs);
         return workCount + (active.removeIf(query -> null == query.future) ? 1 : 0);
@@ -126,13 +126,13 @@ final class AsyncCalls
         int count = 0;
         for (MessageFeed feed = admission.feeds.poll(); null != feed; feed = admission.feeds.poll(), count++)
         {
-            feed.start(core.pushes, core.clock.nanoTime());
+            feed.start(core.pushes(), clock.nanoTime());
             feeds.add(feed);
         }
         for (AsyncCall<?> call = admission.calls.poll(); null != call; call = admission.calls.poll(), count++)
         {
             call.serial = serial++;
-            call.rules.start(core);
+            call.rules.start(core, explain);
             if (call.hasOwnTimeout)
             {
                 timed.add(call);
@@ -140,7 +140,7 @@ final class AsyncCalls
             switch (call)
             {
                 case Command<?> command -> unsent.add(command);
-                case Query query -> place(query, query.before);
+                case Query<?> query -> place(query, query.before);
                 case NameWait wait -> nameWaits.add(wait);
             }
         }
@@ -154,7 +154,7 @@ final class AsyncCalls
         for (; !timed.isEmpty() && timed.first().rules.isOverdue(nowNs); count++)
         {
             final AsyncCall<?> call = timed.pollFirst();
-            if (call instanceof Query query)
+            if (call instanceof Query<?> query)
             {
                 advance(query, nowNs);
             }
@@ -163,17 +163,17 @@ final class AsyncCalls
                 advance((Command<?>)call, nowNs);
             }
         }
-        for (; core.clusters.isSplit() && !sent.isEmpty(); count++)
+        for (; core.isSplit() && !sent.isEmpty(); count++)
         {
             advance(sent.firstEntry().getValue(), nowNs);
         }
         final boolean isAnyEnded = !nameWaits.isEmpty() && nameWaits.removeIf(
-            wait -> wait.rules.advance(nowNs) && end(wait, core.session.name, wait.rules.failure()));
+            wait -> wait.rules.advance(nowNs) && end(wait, core.name(), wait.rules.failure()));
         return count + (isAnyEnded ? 1 : 0);
     }
 
     /** Makes a query wait for a command, unless the command is null or committed. */
-    private void place(final Query query, final Command<?> before)
+    private void place(final Query<?> query, final Command<?> before)
     {
         final Command<?> awaited = null == before || before.isCommitted() ? null :
             null != before.future ? before : lastOpenBefore(before);
@@ -205,7 +205,7 @@ final class AsyncCalls
             // The program has cancelled it.
             return end(command, null, null);
         }
-        final UkehiClientException gap = core.session.isNameLost() ? null : numbered.gapBefore(command);
+        final RuntimeException gap = session.isNameLost() ? null : numbered.gapBefore(command, admission.exceptions);
         if (null != gap)
         {
             return end(command, null, gap);
@@ -229,9 +229,9 @@ final class AsyncCalls
         return command.call.advance(nowNs) && end(command, null, command.call.failure());
     }
 
-    private void onReply(
+    @Override
+    public void onReply(
         final long correlationId,
-        final Outcome outcome,
         final ReplyCode code,
         final long index,
         final long token,
@@ -240,9 +240,9 @@ final class AsyncCalls
         final int length)
     {
         final Command<?> command = sent.get(correlationId);
-        command.call.outcome = outcome;
-        command.call.advance(core.clock.nanoTime());
-        complete(command, new Ended(code, index, token, copy(buffer, offset, length)));
+        command.call.code = code;
+        command.call.advance(clock.nanoTime());
+        complete(command, new Ended(code, index, token, DirectBuffers.copyOf(buffer, offset, length)));
     }
 
     private <T> void complete(final Command<T> command, final Ended ended)
@@ -251,13 +251,13 @@ final class AsyncCalls
         {
             end(command, command.isCommitted() ? command.result.apply(ended) : null, command.call.failure());
         }
-        catch (final CommandRejectedException rejection)
+        catch (final RuntimeException rejection)
         {
             end(command, null, rejection);
         }
     }
 
-    private void advance(final Query query, final long nowNs)
+    private void advance(final Query<?> query, final long nowNs)
     {
         final long formerId = query.call.id;
         // The program may have cancelled it, or its own timeout has ended it while it waited.
@@ -275,7 +275,8 @@ final class AsyncCalls
         }
     }
 
-    private void onAnswer(
+    @Override
+    public void onAnswer(
         final long correlationId,
         final QueryCode code,
         final int memberId,
@@ -284,15 +285,20 @@ final class AsyncCalls
         final int offset,
         final int length)
     {
-        final Query query = asked.remove(correlationId);
+        final Query<?> query = asked.remove(correlationId);
         if (query.call.onAnswer(code, buffer, offset, length))
         {
-            end(query, new QueryAnswer(index, memberId, copy(buffer, offset, length)), null);
+            answer(query, index, memberId, DirectBuffers.copyOf(buffer, offset, length));
         }
         else if (query.call.isEnded())
         {
             end(query, null, query.call.failure());
         }
+    }
+
+    private <T> void answer(final Query<T> query, final long index, final int memberId, final byte[] bytes)
+    {
+        end(query, query.result.map(index, memberId, bytes), null);
     }
 
     /** Ends all calls and subscriptions, after the admission is closed. The cause is null unless the client failed. */
@@ -301,10 +307,10 @@ final class AsyncCalls
         while (!sent.isEmpty())
         {
             final Command<?> first = sent.firstEntry().getValue();
-            end(first, null, new OutcomeUnknownException(
+            end(first, null, admission.exceptions.unknown(
                 first.call.id, "the client was closed before the reply came").initCause(cause));
         }
-        final Throwable closed = new UkehiClientException("the client is closed; nothing was applied", cause);
+        final Throwable closed = admission.exceptions.general("the client is closed; nothing was applied", cause);
         List.copyOf(unsent).forEach(command -> end(command, null, closed));
         nameWaits.forEach(wait -> end(wait, null, closed));
         active.forEach(query -> end(query, null, closed));
@@ -335,7 +341,7 @@ final class AsyncCalls
             onEnded(command, completion);
             return true;
         }
-        if (call instanceof Query query)
+        if (call instanceof Query<?> query)
         {
             query.call.drop();
         }

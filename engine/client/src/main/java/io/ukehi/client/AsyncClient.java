@@ -1,30 +1,23 @@
 package io.ukehi.client;
 
+import io.ukehi.internal.client.ClientSettings;
 import io.ukehi.internal.client.CommandHead;
-import io.ukehi.internal.client.PushReceiver;
 import io.ukehi.internal.client.PushSubscriptions;
-import io.ukehi.internal.os.PerThread;
+import io.ukehi.internal.os.DirectBuffers;
 import io.ukehi.once.KeyedReply;
 import io.ukehi.once.RequestKey;
 import io.ukehi.once.Sender;
 import io.ukehi.once.Settlement;
 import io.ukehi.push.MessageListener;
 import io.ukehi.push.Position;
-import io.ukehi.push.PushListener;
 import io.ukehi.raft.ReadConsistency;
+import org.agrona.DirectBuffer;
+
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
-import java.util.Map;
 import java.util.Objects;
-import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * A client that any number of threads can share. Its calls return futures.
@@ -65,40 +58,13 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class AsyncClient implements AutoCloseable
 {
-    /** What runs the client: its {@link ClientThreads}, or a simulator. Any thread may call these methods. */
-    interface Runner
+    final Submitter submitter;
+    private final ClientSettings settings;
+
+    AsyncClient(final ClientSettings settings, final Function<Admission, Runner> start)
     {
-        /** There is a new call, or the client is closed. */
-        void wake();
-
-        /** Closes the client, whose media driver has stopped. Its calls end at once, with this cause. */
-        void abort(Throwable cause);
-
-        /** Whether the caller runs the client or its callbacks. */
-        boolean isOwnThread();
-
-        /** Makes a subscription, and sees to it that its events are delivered. */
-        AsyncSubscription startSubscription();
-
-        boolean hasEnded();
-
-        void awaitEnd() throws InterruptedException;
-    }
-
-    private final ClientContext ctx;
-    private final Admission admission;
-    private final Runner runner;
-    private final PerThread<AsyncCall.Caller> callers = new PerThread<>(this::newCaller);
-    /** Keeps each caller for as long as both its thread and this client live. */
-    private final Map<Thread, AsyncCall.Caller> keptCallers = Collections.synchronizedMap(new WeakHashMap<>());
-    private final long messageTimeoutNs;
-
-    AsyncClient(final ClientContext ctx, final Function<Admission, Runner> start)
-    {
-        this.ctx = ctx;
-        messageTimeoutNs = ctx.messageTimeoutNs();
-        admission = new Admission(ctx.maxOutstanding());
-        runner = start.apply(admission);
+        this.settings = settings;
+        submitter = new Submitter(settings, ClientExceptions.INSTANCE, start);
     }
 
     /** Opens a client and waits until it has found a leader. Throws what {@link UkehiClient#connect} throws. */
@@ -107,7 +73,8 @@ public final class AsyncClient implements AutoCloseable
         final UkehiClient connected = UkehiClient.connect(ctx);
         try
         {
-            return new AsyncClient(ctx, admission -> new ClientThreads(ctx, admission, connected.core).start());
+            final ClientSettings settings = ctx.clientSettings();
+            return new AsyncClient(settings, admission -> new ClientThreads(settings, admission).start(connected.core));
         }
         catch (final Throwable ex)
         {
@@ -126,7 +93,9 @@ public final class AsyncClient implements AutoCloseable
     public static AsyncClient open(final ClientContext ctx)
     {
         final ClientContext own = ctx.copy().conclude();
-        return new AsyncClient(own, admission -> new ClientThreads(own, admission, null).start());
+        final ClientSettings settings = own.clientSettings();
+        return new AsyncClient(settings, admission -> new ClientThreads(settings, admission)
+            .start(() -> UkehiClient.openCore(own, null != own.sender())));
     }
 
     /**
@@ -138,13 +107,13 @@ public final class AsyncClient implements AutoCloseable
      */
     public CompletableFuture<CommandReply> submit(final byte[] command)
     {
-        return add(CommandHead.PLAIN, command.clone(), null, Ended::command);
+        return submitter.add(CommandHead.PLAIN, command.clone(), null, Results::command);
     }
 
     /** As {@link #submit(byte[])}. */
     public CompletableFuture<CommandReply> submit(final DirectBuffer buffer, final int offset, final int length)
     {
-        return add(CommandHead.PLAIN, AsyncCalls.copy(buffer, offset, length), null, Ended::command);
+        return submitter.add(CommandHead.PLAIN, DirectBuffers.copyOf(buffer, offset, length), null, Results::command);
     }
 
     /**
@@ -153,7 +122,7 @@ public final class AsyncClient implements AutoCloseable
      */
     public CompletableFuture<CommandReply> submit(final byte[] command, final Duration timeout)
     {
-        return add(CommandHead.PLAIN, command.clone(), own(timeout), Ended::command);
+        return submitter.add(CommandHead.PLAIN, command.clone(), own(timeout), Results::command);
     }
 
     /**
@@ -163,33 +132,33 @@ public final class AsyncClient implements AutoCloseable
      */
     public CompletableFuture<KeyedReply> submit(final RequestKey key, final byte[] command)
     {
-        return add(CommandHead.of(key), command.clone(), null, Ended::keyed);
+        return submitter.add(CommandHead.of(key), command.clone(), null, Results::keyed);
     }
 
     /** As {@link #submit(RequestKey, byte[])}, with a timeout as in {@link #submit(byte[], Duration)}. */
     public CompletableFuture<KeyedReply> submit(final RequestKey key, final byte[] command, final Duration timeout)
     {
-        return add(CommandHead.of(key), command.clone(), own(timeout), Ended::keyed);
+        return submitter.add(CommandHead.of(key), command.clone(), own(timeout), Results::keyed);
     }
 
     /** As {@link UkehiClient#settle(RequestKey)}, for a key that was first sent within the retention. */
     public CompletableFuture<Settlement> settle(final RequestKey key)
     {
-        return add(CommandHead.settling(key, null), new byte[0], null, Ended::settlement);
+        return submitter.add(CommandHead.settling(key, null), new byte[0], null, Results::settlement);
     }
 
     /** As {@link UkehiClient#settle(RequestKey, Instant)}. */
     public CompletableFuture<Settlement> settle(final RequestKey key, final Instant firstSentAt)
     {
-        return add(CommandHead.settling(key, Objects.requireNonNull(firstSentAt)), new byte[0], null,
-            Ended::settlement);
+        return submitter.add(CommandHead.settling(key, Objects.requireNonNull(firstSentAt)), new byte[0], null,
+            Results::settlement);
     }
 
     /** As {@link #settle(RequestKey, Instant)}, with a timeout as in {@link #submit(byte[], Duration)}. */
     public CompletableFuture<Settlement> settle(final RequestKey key, final Instant firstSentAt, final Duration timeout)
     {
-        return add(CommandHead.settling(key, Objects.requireNonNull(firstSentAt)), new byte[0], own(timeout),
-            Ended::settlement);
+        return submitter.add(CommandHead.settling(key, Objects.requireNonNull(firstSentAt)), new byte[0], own(timeout),
+            Results::settlement);
     }
 
     /**
@@ -203,15 +172,15 @@ public final class AsyncClient implements AutoCloseable
      */
     public CompletableFuture<CommandReply> submit(final long number, final byte[] command)
     {
-        checkNamed();
-        return add(CommandHead.of(number), command.clone(), null, Ended::command);
+        UkehiClient.checkNamed(settings);
+        return submitter.add(CommandHead.of(number), command.clone(), null, Results::command);
     }
 
     /** As {@link #submit(long, byte[])}, with a timeout as in {@link #submit(byte[], Duration)}. */
     public CompletableFuture<CommandReply> submit(final long number, final byte[] command, final Duration timeout)
     {
-        checkNamed();
-        return add(CommandHead.of(number), command.clone(), own(timeout), Ended::command);
+        UkehiClient.checkNamed(settings);
+        return submitter.add(CommandHead.of(number), command.clone(), own(timeout), Results::command);
     }
 
     /**
@@ -222,19 +191,8 @@ public final class AsyncClient implements AutoCloseable
      */
     public CompletableFuture<Sender> sender()
     {
-        checkNamed();
-        final AsyncCall.NameWait call = new AsyncCall.NameWait();
-        final CompletableFuture<Sender> future = call.future;
-        admit(call, ctx.connectTimeoutNs());
-        return future;
-    }
-
-    private void checkNamed()
-    {
-        if (null == ctx.sender())
-        {
-            throw Explanations.unnamed();
-        }
+        UkehiClient.checkNamed(settings);
+        return submitter.awaitName();
     }
 
     /**
@@ -264,7 +222,7 @@ public final class AsyncClient implements AutoCloseable
      */
     public AsyncSubscription receive(final MessageListener<byte[]> listener)
     {
-        return listen(Position.FIRST, listener, PushSubscriptions::toSession);
+        return new AsyncSubscription(submitter.listen(Position.FIRST, listener, PushSubscriptions::toSession));
     }
 
     /**
@@ -276,58 +234,15 @@ public final class AsyncClient implements AutoCloseable
      */
     public AsyncSubscription subscribe(final long topic, final Position from, final MessageListener<byte[]> listener)
     {
-        return listen(from, listener, (pushes, feed) -> pushes.toTopic(topic, from, 0, new byte[0], feed));
+        return new AsyncSubscription(
+            submitter.listen(from, listener, (pushes, feed) -> pushes.toTopic(topic, from, 0, new byte[0], feed)));
     }
 
-    private AsyncSubscription listen(
-        final Position from,
-        final MessageListener<byte[]> listener,
-        final BiFunction<PushSubscriptions, PushListener, PushReceiver> opener)
-    {
-        Objects.requireNonNull(from, "from");
-        Objects.requireNonNull(listener, "listener");
-        final AsyncSubscription subscription = runner.startSubscription();
-        if (!admission.admit(new MessageFeed(subscription, from, listener, opener)))
-        {
-            subscription.close();
-            throw admission.closed();
-        }
-        runner.wake();
-        return subscription;
-    }
-
-    /** @param timeout the call's own; null for the message timeout. */
     private CompletableFuture<QueryAnswer> ask(
         final ReadConsistency consistency, final byte[] query, final Duration timeout)
     {
-        final ReadCall read = new ReadCall().wrap(UkehiClient.levelOf(consistency), consistency.maxLagNs(),
-            UkehiClient.ANY_MEMBER, new UnsafeBuffer(query.clone()), 0, query.length);
-        final AsyncCall.Query call = new AsyncCall.Query(read, query.length, null != timeout,
-            ReadConsistency.Level.STALE == consistency.level() ? null : callers.get().lastCommand);
-        final CompletableFuture<QueryAnswer> future = call.future;
-        admit(call, nanos(timeout));
-        return future;
-    }
-
-    /** @param timeout the call's own; null for the message timeout. */
-    private <T> CompletableFuture<T> add(
-        final CommandHead head, final byte[] bytes, final Duration timeout, final Function<Ended, T> result)
-    {
-        final CommandCall command =
-            new CommandCall(null == timeout ? CommandCall.Limit.UNTIL_SENT_IF_STALLED : CommandCall.Limit.WHOLE_CALL);
-        final AsyncCall.Command<T> call = new AsyncCall.Command<>(
-            command.wrap(head, new UnsafeBuffer(bytes), 0, bytes.length), bytes.length, null != timeout, result);
-        final CompletableFuture<T> future = call.future;
-        if (admit(call, nanos(timeout)))
-        {
-            callers.get().lastCommand = call;
-        }
-        return future;
-    }
-
-    private AsyncCall.Caller newCaller()
-    {
-        return keptCallers.computeIfAbsent(Thread.currentThread(), thread -> new AsyncCall.Caller());
+        return submitter.ask(
+            UkehiClient.levelOf(consistency), consistency.maxLagNs(), query.clone(), timeout, QueryAnswer::new);
     }
 
     private static Duration own(final Duration timeout)
@@ -335,45 +250,10 @@ public final class AsyncClient implements AutoCloseable
         return Objects.requireNonNull(timeout, "timeout");
     }
 
-    /** Deadlines are compared by their difference, so a call's own timeout counts as 73 years at most. */
-    private long nanos(final Duration timeout)
-    {
-        return null == timeout ?
-            messageTimeoutNs : Math.clamp(TimeUnit.NANOSECONDS.convert(timeout), 0, Long.MAX_VALUE / 4);
-    }
-
-    /** Hands a call to the client's thread, or fails its future and returns false. */
-    private boolean admit(final AsyncCall<?> call, final long timeoutNs)
-    {
-        call.rules.begin(ctx.nanoClock().nanoTime(), timeoutNs);
-        final UkehiClientException refusal = admission.admit(call, runner.isOwnThread());
-        if (null != refusal)
-        {
-            call.future.completeExceptionally(refusal);
-            return false;
-        }
-        runner.wake();
-        return true;
-    }
-
     /** Whether the client takes no more calls, because it was closed or has failed. */
     public boolean isClosed()
     {
-        return admission.isClosed();
-    }
-
-    /** Closes the client without waiting for its calls in flight, or for its end. */
-    void abort(final Throwable cause)
-    {
-        runner.abort(cause);
-    }
-
-    /** Returns what tells whether the client has ended. */
-    BooleanSupplier beginClose()
-    {
-        admission.close();
-        runner.wake();
-        return runner::hasEnded;
+        return submitter.isClosed();
     }
 
     /**
@@ -385,17 +265,6 @@ public final class AsyncClient implements AutoCloseable
     @Override
     public void close()
     {
-        beginClose();
-        try
-        {
-            if (!runner.isOwnThread())
-            {
-                runner.awaitEnd();
-            }
-        }
-        catch (final InterruptedException ex)
-        {
-            Thread.currentThread().interrupt();
-        }
+        submitter.close();
     }
 }

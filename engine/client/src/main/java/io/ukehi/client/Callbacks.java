@@ -48,6 +48,7 @@ final class Callbacks
     private final AtomicBoolean isHelperStarting = new AtomicBoolean();
     private final AtomicInteger helperCount = new AtomicInteger();
     private final ErrorHandler errors;
+    private final Exceptions exceptions;
     private final IntConsumer room;
     private final long maxDelayNs;
     private final CallbackThreads threads;
@@ -62,9 +63,11 @@ final class Callbacks
 
     /** @param room frees the room of a call with a length. */
     Callbacks(
-        final ErrorHandler errors, final IntConsumer room, final long messageTimeoutNs, final CallbackThreads threads)
+        final ErrorHandler errors, final Exceptions exceptions, final IntConsumer room, final long messageTimeoutNs,
+        final CallbackThreads threads)
     {
         this.errors = errors;
+        this.exceptions = exceptions;
         this.room = room;
         this.threads = threads;
         maxDelayNs = Math.max(2 * MAX_STEP_NS, messageTimeoutNs / 2);
@@ -142,8 +145,8 @@ final class Callbacks
 
     private void report(final String what, final StackTraceElement[] place)
     {
-        final UkehiClientException report =
-            new UkehiClientException(what + ": give it an executor, as with thenApplyAsync");
+        final RuntimeException report =
+            exceptions.general(what + ": give it an executor, as with thenApplyAsync", null);
         report.setStackTrace(place);
         try
         {

@@ -9,10 +9,11 @@ abstract sealed class ClientCall permits CommandCall, ReadCall, NameCall
 {
     /** Null before the start, and perhaps after the end. */
     ClientCore core;
+    Explanations explain;
     long timeoutNs;
     long deadlineNs;
     private boolean isEnded;
-    private UkehiClientException failure;
+    private RuntimeException failure;
 
     /** The program makes the call. */
     final void begin(final long nowNs, final long newTimeoutNs)
@@ -29,9 +30,10 @@ abstract sealed class ClientCall permits CommandCall, ReadCall, NameCall
     }
 
     /** The client takes the call over. */
-    void start(final ClientCore ofClient)
+    void start(final ClientCore ofClient, final Explanations explanations)
     {
         core = ofClient;
+        explain = explanations;
     }
 
     /**
@@ -48,7 +50,7 @@ abstract sealed class ClientCall permits CommandCall, ReadCall, NameCall
     }
 
     /** Why the call has ended without a result; null if it has one, or has not ended. */
-    final UkehiClientException failure()
+    final RuntimeException failure()
     {
         return failure;
     }
@@ -67,7 +69,7 @@ abstract sealed class ClientCall permits CommandCall, ReadCall, NameCall
     }
 
     /** Ends the call, with a result if the failure is null. Returns true. */
-    final boolean end(final UkehiClientException newFailure)
+    final boolean end(final RuntimeException newFailure)
     {
         isEnded = true;
         failure = newFailure;
@@ -75,7 +77,7 @@ abstract sealed class ClientCall permits CommandCall, ReadCall, NameCall
     }
 
     /** Ends the call, unless the failure is null. Returns whether it has. */
-    final boolean failIfAny(final UkehiClientException newFailure)
+    final boolean failIfAny(final RuntimeException newFailure)
     {
         return null != newFailure && end(newFailure);
     }

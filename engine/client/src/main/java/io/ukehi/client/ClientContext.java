@@ -8,6 +8,7 @@ import io.ukehi.internal.client.AeronLink;
 import io.ukehi.internal.client.ClientAccess;
 import io.ukehi.internal.client.ClientEndpoint;
 import io.ukehi.internal.client.ClientPort;
+import io.ukehi.internal.client.ClientSettings;
 import io.ukehi.internal.client.ClusterIdentities;
 import io.ukehi.internal.client.DriverSearch;
 import io.ukehi.internal.client.LinkSettings;
@@ -18,6 +19,14 @@ import io.ukehi.internal.settings.Setting;
 import io.ukehi.internal.settings.SettingList;
 import io.ukehi.internal.settings.Settings;
 import io.ukehi.once.Sender;
+import org.agrona.BitUtil;
+import org.agrona.ErrorHandler;
+import org.agrona.Strings;
+import org.agrona.concurrent.BackoffIdleStrategy;
+import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.SystemNanoClock;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,13 +36,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import org.agrona.BitUtil;
-import org.agrona.ErrorHandler;
-import org.agrona.Strings;
-import org.agrona.concurrent.BackoffIdleStrategy;
-import org.agrona.concurrent.IdleStrategy;
-import org.agrona.concurrent.NanoClock;
-import org.agrona.concurrent.SystemNanoClock;
 
 /**
  * The settings of a client. The setters can be chained. {@link UkehiClient#connect} calls {@link #conclude()}, which
@@ -463,7 +465,7 @@ public final class ClientContext
     private boolean tellsEndpointCount = true;
     private String sender;
     /** Whether this is a member's own client. Only the first endpoint, that of this member, is certain then. */
-    boolean isOfMember;
+    private boolean isOfMember;
 
     /** Reads settings from system properties and the environment. */
     public ClientContext()
@@ -660,6 +662,14 @@ public final class ClientContext
                 "reached by IPC, because an IPC client has the name local at every member",
                 securityDirectoryName(), true, problems);
         }
+    }
+
+    ClientSettings clientSettings()
+    {
+        return new ClientSettings(
+            endpoints(), tellsEndpointCount, clusterId(), groupId(), clusterIdentity(), sender, isOfMember,
+            connectTimeoutNs(), messageTimeoutNs(), keepAliveIntervalNs(), keepAliveTimeoutNs(), backoffMinNs(),
+            backoffMaxNs(), maxOutstanding(), nanoClock, errorHandler);
     }
 
     LinkSettings linkSettings()

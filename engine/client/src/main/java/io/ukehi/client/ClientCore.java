@@ -1,8 +1,6 @@
 package io.ukehi.client;
 
 import io.aeron.Publication;
-import io.ukehi.codecs.client.AdminCode;
-import io.ukehi.codecs.client.AdminOperation;
 import io.ukehi.codecs.client.AdminReplyDecoder;
 import io.ukehi.codecs.client.Availability;
 import io.ukehi.codecs.client.ConnectCode;
@@ -17,24 +15,30 @@ import io.ukehi.codecs.client.SessionOpenedDecoder;
 import io.ukehi.codecs.client.StatusReplyDecoder;
 import io.ukehi.codecs.client.StreamDataDecoder;
 import io.ukehi.internal.aeron.stream.GroupStreams;
+import io.ukehi.internal.client.ClientCounts;
+import io.ukehi.internal.client.ClientPort;
+import io.ukehi.internal.client.ClientSettings;
 import io.ukehi.internal.client.ClientTransport;
 import io.ukehi.internal.client.CommandHead;
+import io.ukehi.internal.client.LinkSettings;
 import io.ukehi.internal.client.Member;
 import io.ukehi.internal.client.Members;
+import io.ukehi.internal.client.OutcomeSink;
 import io.ukehi.internal.client.PushSubscriptions;
 import io.ukehi.internal.client.RequestPublisher;
 import io.ukehi.internal.client.ResponseHandler;
+import io.ukehi.internal.client.ResultCodes;
 import io.ukehi.internal.thread.CompiledApart;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReference;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
 
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongPredicate;
+
 /**
- * The duty cycle of a {@link UkehiClient}: it connects the client's parts, gives each its turn, and hands each message
+ * The duty cycle of every client: it connects the client's parts, gives each its turn, and hands each message
  * to the part that it concerns. Nothing here waits.
  * <p>
  * One thread. All work happens in {@link #offer} and {@link #poll}. A poll first reads the messages and then checks the
@@ -44,71 +48,71 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
 {
     private static final int CLOSE_ATTEMPTS = 500;
 
-    final ClientStats stats = new ClientStats();
-    final Listeners listeners = new Listeners();
-    final ClientContext ctx;
-    final NanoClock clock;
-    final long messageTimeoutNs;
-    final ClientTransport transport;
-    final Members members;
-    final RequestPublisher requests;
-    final IdleStrategy idleStrategy;
-    final MemberClusters clusters;
-    final LeaderLink leader;
-    final Session session;
-    final Queries queries;
-    final PushSubscriptions pushes;
-    /** By the member's id: answers to requests that were sent since {@link #forgetStatuses()}. */
-    final Map<Integer, MemberStatus> statuses = new HashMap<>();
-    /** To the last request of {@link #askAdmin}; null until it has come. */
-    AdminAnswer adminAnswer;
-    int maxCommandLength = Integer.MAX_VALUE - RequestPublisher.COMMAND_OVERHEAD;
-    /** Groups in each member; 0 if the members that have answered do not say, -1 if none has answered. */
-    int groupCount = -1;
-    /** When a call last got a reply, or the client was opened. */
-    long committedNs;
+    private final ClientCounts counts = new ClientCounts();
+    private final Listeners listeners = new Listeners();
+    private final ClientSettings settings;
+    private final NanoClock clock;
+    private final ClientTransport transport;
+    private final ClientPort port;
+    private final Members members;
+    private final RequestPublisher requests;
+    private final IdleStrategy idleStrategy;
+    private final MemberClusters clusters;
+    private final MemberReport memberReport;
+    private final LeaderLink leader;
+    private final Session session;
+    private final SessionLifecycle life;
+    private final UnhandledReplies unhandled;
+    private final Queries queries;
+    private final PushSubscriptions pushes;
+    private final LongPredicate hasMessagesUpTo;
+    private final OperatorRequests operatorRequests;
     private final CompiledApart readPort = new CompiledApart(nowNs -> readPort());
     private final CompiledApart runParts = new CompiledApart(this::doWork);
     /** The thread that polls or waits; null while none does. */
     private final AtomicReference<Thread> user = new AtomicReference<>();
-    private long forgottenStatusId;
-    private long lastAdminId;
+    private int maxCommandLength = Integer.MAX_VALUE - RequestPublisher.COMMAND_OVERHEAD;
+    private int groupCount = -1;
+    private long committedNs;
     private boolean isClosed;
     private boolean isCloseAsked;
 
     /** Whether the client needs a session, which costs the cluster entries in its log. */
     private boolean isSessionWanted;
 
-    /**
-     * @param ctx             concluded.
-     * @param isSessionWanted whether a session is opened at once, or only when a command is offered.
-     */
-    ClientCore(final ClientContext ctx, final boolean isSessionWanted)
+    /** @param isSessionWanted whether a session is opened at once, or only when a command is offered. */
+    ClientCore(final ClientSettings settings, final LinkSettings link, final boolean isSessionWanted)
     {
         this.isSessionWanted = isSessionWanted;
-        this.ctx = ctx;
-        clock = ctx.nanoClock();
+        this.settings = settings;
+        clock = settings.nanoClock();
         final long nowNs = clock.nanoTime();
         committedNs = nowNs;
-        messageTimeoutNs = ctx.messageTimeoutNs();
-        transport = new ClientTransport(ctx.linkSettings(), ctx.clusterId(), ctx.groupId(), stats.dropped, this, nowNs);
-        members = transport.members;
-        if (ctx.isOfMember)
+        transport = new ClientTransport(link, settings.clusterId(), settings.groupId(), counts, this, nowNs);
+        port = transport.port();
+        members = transport.members();
+        if (settings.isOfMember())
         {
             members.configureOnlyFirst();
         }
-        requests = transport.requests;
-        idleStrategy = transport.port.idleStrategy();
+        requests = transport.requests();
+        idleStrategy = port.idleStrategy();
         try
         {
-            clusters = new MemberClusters(ctx, transport, this);
-            leader = new LeaderLink(ctx, transport, clusters, stats, nowNs);
-            session = new Session(ctx, transport, leader, listeners, stats);
-            queries = new Queries(ctx, transport, leader, clusters, listeners, stats);
+            clusters = new MemberClusters(settings, transport, this);
+            leader = new LeaderLink(settings, transport, clusters, counts, nowNs);
+            session = new Session(settings, transport, leader, listeners, counts);
+            life = session.lifecycle();
+            unhandled = session.unhandled();
+            memberReport = new MemberReport(transport, clusters);
+            operatorRequests = new OperatorRequests(transport, clusters, leader);
+            queries = new Queries(settings, transport, leader, clusters, listeners, counts);
             pushes = new PushSubscriptions(
                 (id, source, position, credit, bytes) ->
                     leader.isFound() && requests.subscribe(leader.member(), id, source, position, credit, bytes),
-                ctx.keepAliveTimeoutNs(), listeners::keep);
+                settings.keepAliveTimeoutNs(), listeners::keep);
+            pushes.absence(memberReport::obstacles);
+            hasMessagesUpTo = pushes::hasReceived;
         }
         catch (final Throwable ex)
         {
@@ -155,34 +159,34 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
     {
         if (isClosed)
         {
-            return UkehiClient.CLOSED;
+            return ResultCodes.CLOSED;
         }
         if (length > maxCommandLength - head.length())
         {
-            return UkehiClient.MESSAGE_TOO_LARGE;
+            return ResultCodes.MESSAGE_TOO_LARGE;
         }
         // If the copy failed later, the command would already have its place in the session.
         Objects.checkFromIndexSize(offset, length, buffer.capacity());
         if (session.isNameLost())
         {
-            return UkehiClient.NAME_LOST;
+            return ResultCodes.NAME_LOST;
         }
 
         isSessionWanted = true;
         if (session.hasUnknown())
         {
             // A command that is sent after one without a reply would most likely end as unknown too.
-            return isConnected() ? UkehiClient.BACK_PRESSURED : absence();
+            return isConnected() ? ResultCodes.BACK_PRESSURED : whyNotConnected();
         }
         session.beforeOffer();
         if (!isConnected())
         {
-            return absence();
+            return whyNotConnected();
         }
         // An older leader would take the key for a part of the command.
         if (!head.isPlain() && Availability.AVAILABLE != keysAndNames())
         {
-            return Availability.PENDING == keysAndNames() ? UkehiClient.BACK_PRESSURED : UkehiClient.UNSUPPORTED;
+            return Availability.PENDING == keysAndNames() ? ResultCodes.BACK_PRESSURED : ResultCodes.UNSUPPORTED;
         }
         return session.offer(head, buffer, offset, length);
     }
@@ -196,7 +200,6 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
     /** The program offers a command, or a query that waits for commands with an unknown outcome. */
     void onOffer()
     {
-        final UnhandledReplies unhandled = session.commands.unhandled;
         if (!listeners.isPolling())
         {
             unhandled.onCall();
@@ -207,32 +210,68 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
         }
     }
 
+    /** As {@link UnhandledReplies#onRequest}. */
+    void onRequest(final long madeNs)
+    {
+        unhandled.onRequest(madeNs);
+    }
+
+    /** As {@link UnhandledReplies#onCall()}. */
+    void onCall()
+    {
+        unhandled.onCall();
+    }
+
     /** The client needs its session now, although it has no command yet. */
     void wantSession()
     {
         isSessionWanted = !session.isNameLost();
     }
 
-    /** Why no call can succeed: the client is closed, the members refuse it, or they are split. Otherwise null. */
-    UkehiClientException refusal()
+    /** The members give this client no session. It keeps one that it has. */
+    void stopAskingForSession()
     {
-        return isClosed ? Explanations.closed() :
-            null != transport.port.refusal() ? Explanations.readOnly(this) :
-            clusters.isSplit() ? new TwoClustersException(clusters.split()) : null;
+        isSessionWanted = life.isOpen();
     }
 
-    /**
-     * As {@link #refusal()}, for a call that needs a session. If the members give this client none, it stops waiting
-     * for one, so that it can still read.
-     */
-    UkehiClientException writeRefusal()
+    /** Whether the leader has no room for another session. */
+    boolean isSessionRefused()
     {
-        if (isClosed || !transport.port.isReadOnly())
-        {
-            return refusal();
-        }
-        isSessionWanted = session.life.isOpen();
-        return Explanations.readOnly(this);
+        return life.is(SessionLifecycle.State.REFUSED);
+    }
+
+    /** As {@link ClientPort#isReadOnly()}. */
+    boolean isReadOnly()
+    {
+        return port.isReadOnly();
+    }
+
+    /** As {@link ClientPort#refusal()}. */
+    String refusalOfMembers()
+    {
+        return port.refusal();
+    }
+
+    boolean isSecured()
+    {
+        return null != port.keyProblems();
+    }
+
+    /** Whether the members belong to different clusters. */
+    boolean isSplit()
+    {
+        return clusters.isSplit();
+    }
+
+    String describeSplit()
+    {
+        return clusters.split();
+    }
+
+    /** Null if the client has no sender's name. */
+    HeldName name()
+    {
+        return session.name();
     }
 
     boolean isClosed()
@@ -242,20 +281,19 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
 
     boolean isConnected()
     {
-        return !isClosed && leader.isFound() && (session.life.isOpen() || !isSessionWanted);
+        return !isClosed && leader.isFound() && (life.isOpen() || !isSessionWanted);
     }
 
     /** Why no command can be sent to a leader. */
-    private long absence()
+    private long whyNotConnected()
     {
         if (clusters.isSplit())
         {
-            return UkehiClient.TWO_CLUSTERS;
+            return ResultCodes.TWO_CLUSTERS;
         }
         if (leader.isFound())
         {
-            return session.life.is(SessionLifecycle.State.REFUSED) ?
-                UkehiClient.SESSION_LIMIT : UkehiClient.NOT_CONNECTED;
+            return isSessionRefused() ? ResultCodes.SESSION_LIMIT : ResultCodes.NOT_CONNECTED;
         }
         return leader.absence();
     }
@@ -271,22 +309,22 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
     {
         if (isClosed)
         {
-            return UkehiClient.CLOSED;
+            return ResultCodes.CLOSED;
         }
         if (clusters.isSplit())
         {
-            return UkehiClient.TWO_CLUSTERS;
+            return ResultCodes.TWO_CLUSTERS;
         }
         if (!clusters.isSettled())
         {
-            return UkehiClient.NOT_CONNECTED;
+            return ResultCodes.NOT_CONNECTED;
         }
         // Sends older commands first.
         flush();
         if (Consistency.STALE != consistency && session.hasUnknown())
         {
             // The answer must show the final outcome of the commands that were reported as unknown.
-            return isConnected() ? UkehiClient.BACK_PRESSURED : absence();
+            return isConnected() ? ResultCodes.BACK_PRESSURED : whyNotConnected();
         }
         return queries.offer(consistency, maxLagNs, memberId, buffer, offset, length);
     }
@@ -294,16 +332,16 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
     /**
      * What listeners throw waits for {@link Listeners#rethrow()}.
      *
-     * @param isOfProgram whether the listeners are the program's, and not those of a call that waits.
+     * @param isOfProgram whether the sink is the program's, and not that of a call that waits.
      */
-    int poll(final ReplyListener replyListener, final QueryListener queryListener, final boolean isOfProgram)
+    int poll(final OutcomeSink sink, final boolean isOfProgram)
     {
-        listeners.begin(replyListener, queryListener);
+        listeners.begin(sink);
         int work = 0;
         try
         {
             work = isOfProgram ? listeners.deliverKeptAnswers() : 0;
-            if (!isClosed && !transport.port.isClosed())
+            if (!isClosed && !port.isClosed())
             {
                 session.checkSilence();
                 work += flush() + readPort.run();
@@ -312,7 +350,7 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
             else
             {
                 isClosed = true;
-                session.life.disown();
+                life.disown();
                 work += queries.abandon() + session.lose();
             }
         }
@@ -330,9 +368,18 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
     /** Sends what was offered; returns how many commands. */
     int flush()
     {
-        final boolean isSending = isConnected() && transport.requests.goOn(leader.member());
-        return isSending && session.life.isOpen() && session.commands.isDue() ?
-            session.commands.flush(clock.nanoTime()) : 0;
+        return isConnected() && requests.goOn(leader.member()) ? session.flush() : 0;
+    }
+
+    /** As {@link #flush()}, and lets a media driver on this thread send at once. */
+    int flushToNetwork()
+    {
+        final int count = flush();
+        if (count > 0)
+        {
+            port.send();
+        }
+        return count;
     }
 
     /** If a listener calls this, it takes effect at the end of the poll. */
@@ -344,12 +391,12 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
             return;
         }
         isCloseAsked = false;
-        session.life.disown();
+        life.disown();
         // A program often closes its client on a thread that it has interrupted, which could not wait for anything.
         final boolean isInterrupted = Thread.interrupted();
         try
         {
-            if (!isClosed && !transport.port.isClosed())
+            if (!isClosed && !port.isClosed())
             {
                 flush();
                 sayGoodbye(CLOSE_ATTEMPTS);
@@ -366,43 +413,93 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
         }
     }
 
-    void checkOpen()
+    int maxCommandLength()
     {
-        if (isClosed)
-        {
-            throw Explanations.closed();
-        }
+        return maxCommandLength;
     }
 
-    void forgetStatuses()
+    /** Groups in each member; 0 if the members that have answered do not say, -1 if none has answered. */
+    int groupCount()
     {
-        forgottenStatusId = requests.lastStatusId();
-        statuses.clear();
+        return groupCount;
     }
 
-    /** Sends an operator's request to a member; false if that is not possible now. */
-    boolean askAdmin(final Member member, final AdminOperation operation, final int targetId, final String subject)
+    void onCallCommitted(final long nowNs)
     {
-        adminAnswer = null;
-        if (transport.port.isClosed() || !clusters.isSettled() || !leader.isSurelyOpen(member, clock.nanoTime()))
-        {
-            return false;
-        }
-        if (operation.value() >= AdminOperation.HOLD_RULES_VERSION.value() &&
-            member.protocol < StatusReplyDecoder.rulesVersionSinceVersion())
-        {
-            // The member would drop the request without an answer.
-            lastAdminId++;
-            adminAnswer = new AdminAnswer(AdminCode.UNSUPPORTED, "member " + member.id + " runs Ukehi 0.4.0 or " +
-                "before. Upgrade Ukehi on all members first, without a new state machine version");
-            return true;
-        }
-        return requests.admin(member, ++lastAdminId, operation, targetId, subject);
+        committedNs = nowNs;
     }
 
-    int outstandingCount()
+    /** When a call last got a reply, or the client was opened. */
+    long committedNs()
     {
-        return session.commands.size() - listeners.forgottenCount();
+        return committedNs;
+    }
+
+    /** As {@link Queries#forget}. */
+    void forgetQuery(final long correlationId)
+    {
+        queries.forget(correlationId);
+    }
+
+    /** Any thread: ends the sleep of the client's thread in {@link #idleStrategy()}. */
+    void wake()
+    {
+        port.wake();
+    }
+
+    IdleStrategy idleStrategy()
+    {
+        return idleStrategy;
+    }
+
+    ClientSettings settings()
+    {
+        return settings;
+    }
+
+    ClientCounts counts()
+    {
+        return counts;
+    }
+
+    Listeners listeners()
+    {
+        return listeners;
+    }
+
+    Members members()
+    {
+        return members;
+    }
+
+    MemberClusters clusters()
+    {
+        return clusters;
+    }
+
+    MemberReport memberReport()
+    {
+        return memberReport;
+    }
+
+    LeaderLink leader()
+    {
+        return leader;
+    }
+
+    Session session()
+    {
+        return session;
+    }
+
+    PushSubscriptions pushes()
+    {
+        return pushes;
+    }
+
+    OperatorRequests operatorRequests()
+    {
+        return operatorRequests;
     }
 
     int leaderId()
@@ -412,7 +509,7 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
 
     private int readPort()
     {
-        return transport.port.poll();
+        return port.poll();
     }
 
     private int doWork(final long nowNs)
@@ -424,9 +521,9 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
         // Until all members have answered, the leader may be a stray member of another cluster.
         final boolean isLed = leader.isFound() && clusters.isSettled();
         pushes.identity(isLed ? leader.member().identity : 0);
-        work += pushes.doWork(isLed ? stats.connects : 0, session.life.id(), nowNs);
+        work += pushes.doWork(isLed ? counts.connects : 0, life.id(), nowNs);
         work += session.checkTimeouts(nowNs);
-        if (session.life.isGone() || session.isDrained(pushes, nowNs))
+        if (life.isGone() || session.isDrained(hasMessagesUpTo, nowNs))
         {
             sayGoodbye(1);
             work += loseSession(nowNs);
@@ -440,11 +537,11 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
     /** The session has ended. Unanswered commands end as unknown, and late messages to the old id are ignored. */
     private int loseSession(final long nowNs)
     {
-        session.life.disown();
-        stats.sessionsLost += session.life.isGivenUp() ? 0 : 1;
-        if (session.shutOuts.isShutOut())
+        life.disown();
+        counts.sessionsLost += life.isGivenUp() ? 0 : 1;
+        if (session.isShutOut())
         {
-            stats.sessionsShutOut++;
+            counts.sessionsShutOut++;
             // The state machine may close each new session too, so only the next command asks for one.
             isSessionWanted = false;
         }
@@ -461,7 +558,7 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
             int attempts = member == leader.member() ? attemptsAtLeader : 1;
             while (member.wasAsked && Publication.BACK_PRESSURED == requests.close(member) && --attempts > 0)
             {
-                transport.port.pause();
+                port.pause();
             }
         }
     }
@@ -470,7 +567,7 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
     private Member askedBy(final long correlationId)
     {
         final Member member = members.askedBy(correlationId);
-        stats.dropped.foreign += null == member ? 1 : 0;
+        counts.foreign += null == member ? 1 : 0;
         return member;
     }
 
@@ -478,7 +575,7 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
     private boolean isOwn(final int image)
     {
         final boolean isOwn = leader.isFrom(image) || clusters.isOwn(members.addressOf(image));
-        stats.dropped.foreign += isOwn ? 0 : 1;
+        counts.foreign += isOwn ? 0 : 1;
         return isOwn;
     }
 
@@ -503,7 +600,7 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
         final short rawCode = reply.codeRaw();
         if (rawCode > ConnectCode.NOT_BEGUN.value() || reply.maxCommandLength() < 0)
         {
-            stats.dropped.malformed++;
+            counts.malformed++;
             return;
         }
         final Member from = askedBy(reply.correlationId());
@@ -596,7 +693,7 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
     public void onSessionOpened(final SessionOpenedDecoder opened, final int image)
     {
         leader.onHeard(image);
-        if (leader.isFrom(image) && !session.life.isOpen() && !session.onOpened(opened))
+        if (leader.isFrom(image) && !life.isOpen() && !session.onOpened(opened))
         {
             leader.search(null, clock.nanoTime());
         }
@@ -606,7 +703,7 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
     public void onSenderOpened(final SenderOpenedDecoder opened, final int image)
     {
         leader.onHeard(image);
-        if (leader.isFrom(image) && !session.life.isOpen())
+        if (leader.isFrom(image) && !life.isOpen())
         {
             session.onSenderOpened(opened, clock.nanoTime());
         }
@@ -623,10 +720,10 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
     {
         if (isOwn(image) && !session.onReply(reply, leaderId, image, buffer, offset, length))
         {
-            if (null != session.name)
+            if (null != session.name())
             {
                 // An overtaken session is still there, with its locks.
-                session.life.disown();
+                life.disown();
                 sayGoodbye(1);
             }
             loseSession(clock.nanoTime());
@@ -657,11 +754,7 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
     @Override
     public void onAdminReply(final AdminReplyDecoder reply)
     {
-        if (reply.correlationId() == lastAdminId)
-        {
-            adminAnswer = new AdminAnswer(
-                reply.codeRaw() > AdminCode.STOPPED.value() ? AdminCode.NULL_VAL : reply.code(), reply.text());
-        }
+        operatorRequests.onAdminReply(reply);
     }
 
     @Override
@@ -670,12 +763,7 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
         final Member from = askedBy(reply.correlationId());
         if (null != from)
         {
-            // A member that cannot answer at once keeps only the latest request, which may not be the awaited one.
-            if (Members.numberOf(reply.correlationId()) > forgottenStatusId &&
-                (from.isExpected || from.id == reply.nodeId()))
-            {
-                statuses.put(reply.nodeId(), MemberStatus.of(reply));
-            }
+            operatorRequests.onStatusReply(from, reply);
             onIdentity(from, reply.identity());
         }
     }
@@ -703,7 +791,7 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
     @Override
     public void onNewDriver()
     {
-        stats.driversLost++;
+        counts.driversLost++;
     }
 
     /** Commands wait for the leader to be found again. The answers to queries went to the old address. */

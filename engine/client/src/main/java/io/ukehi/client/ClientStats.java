@@ -1,6 +1,6 @@
 package io.ukehi.client;
 
-import io.ukehi.internal.client.LinkCounts;
+import io.ukehi.internal.client.ClientCounts;
 
 /**
  * A client's counters since it was opened. The thread that uses the client writes them, so other threads may read
@@ -8,32 +8,23 @@ import io.ukehi.internal.client.LinkCounts;
  */
 public final class ClientStats
 {
-    final LinkCounts dropped = new LinkCounts();
-    long late;
-    long searches;
-    long connects;
-    long sessions;
-    long sessionsLost;
-    long sessionsShutOut;
-    long accepted;
-    long timeouts;
-    long resent;
-    long driversLost;
+    private final ClientCounts counts;
 
-    ClientStats()
+    ClientStats(final ClientCounts counts)
     {
+        this.counts = counts;
     }
 
     /** Counts messages that were dropped because they were too short, of another schema or not meant for a client. */
     public long malformed()
     {
-        return dropped.malformed;
+        return counts.malformed;
     }
 
     /** Counts messages that were dropped because their checksum was wrong. */
     public long badChecksum()
     {
-        return dropped.badChecksum;
+        return counts.badChecksum;
     }
 
     /**
@@ -42,31 +33,31 @@ public final class ClientStats
      */
     public long foreign()
     {
-        return dropped.foreign;
+        return counts.foreign;
     }
 
     /** Counts replies that were dropped because their commands had already ended, most as {@link Outcome#UNKNOWN}. */
     public long late()
     {
-        return late;
+        return counts.late;
     }
 
     /** Counts searches for a leader, the first one included. */
     public long searches()
     {
-        return searches;
+        return counts.searches;
     }
 
     /** Counts searches that found a leader. */
     public long connects()
     {
-        return connects;
+        return counts.connects;
     }
 
     /** Counts the sessions that the client has opened in the cluster. */
     public long sessions()
     {
-        return sessions;
+        return counts.sessions;
     }
 
     /**
@@ -75,42 +66,42 @@ public final class ClientStats
      */
     public long sessionsLost()
     {
-        return sessionsLost;
+        return counts.sessionsLost;
     }
 
     /** Counts those of {@link #sessionsLost()} that the state machine has closed. */
     public long sessionsShutOut()
     {
-        return sessionsShutOut;
+        return counts.sessionsShutOut;
     }
 
     /** Counts the commands that the client has accepted. It includes those that failed later. */
     public long accepted()
     {
-        return accepted;
+        return counts.accepted;
     }
 
     /** Counts commands that had no reply within the message timeout. Their session may have continued. */
     public long timeouts()
     {
-        return timeouts;
+        return counts.timeouts;
     }
 
     /** Counts commands that were sent again, because a leader was lost or had refused them. */
     public long resent()
     {
-        return resent;
+        return counts.resent;
     }
 
     /** Counts how often the media driver was lost and replaced. */
     public long driversLost()
     {
-        return driversLost;
+        return counts.driversLost;
     }
 
     /** Counts all messages that were dropped because they were damaged or not meant for this client. */
     public long dropped()
     {
-        return dropped.malformed + dropped.badChecksum + dropped.foreign;
+        return counts.malformed + counts.badChecksum + counts.foreign;
     }
 }

@@ -1,18 +1,21 @@
 package io.ukehi.client;
 
 import io.ukehi.internal.client.ClientErrors;
+import io.ukehi.internal.client.ClientSettings;
 import io.ukehi.internal.thread.ProcessHold;
+import org.agrona.ErrorHandler;
+
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.agrona.ErrorHandler;
+import java.util.function.Supplier;
 
 /**
  * The threads of an {@link AsyncClient}: one runs its {@link AsyncCalls}, {@link Callbacks} completes the futures, and
  * each subscription has one for its listener. All are daemons.
  */
-final class ClientThreads implements AsyncClient.Runner
+final class ClientThreads implements Runner
 {
     private static final long CLOSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long LISTENER_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
@@ -20,7 +23,7 @@ final class ClientThreads implements AsyncClient.Runner
     /** A subscription asks for no more messages while so many bytes wait for its listener. */
     private static final int MAX_WAITING_BYTES = 1024 * 1024;
 
-    private final ClientContext ctx;
+    private final ClientSettings settings;
     private final Admission admission;
     private final ErrorHandler errors;
     private final Callbacks callbacks;
@@ -29,25 +32,32 @@ final class ClientThreads implements AsyncClient.Runner
     private final Queue<Thread> listenerThreads = new ConcurrentLinkedQueue<>();
     /** Null until the client's thread has opened it. */
     private volatile ClientCore core;
+    private Supplier<ClientCore> opener;
     private ProcessHold hold = ProcessHold.NONE;
 
-    /** @param core null if the client's thread shall open it. */
-    ClientThreads(final ClientContext ctx, final Admission admission, final ClientCore core)
+    ClientThreads(final ClientSettings settings, final Admission admission)
     {
-        this.ctx = ctx;
+        this.settings = settings;
         this.admission = admission;
-        this.core = core;
-        errors = null == ctx.errorHandler() ? ClientErrors::log : ctx.errorHandler();
-        callbacks = new Callbacks(errors, admission::free, ctx.messageTimeoutNs(),
+        errors = null == settings.errorHandler() ? ClientErrors::log : settings.errorHandler();
+        callbacks = new Callbacks(errors, admission.exceptions, admission::free, settings.messageTimeoutNs(),
             new CallbackThreads(CallbackThreads.MAX_PLATFORM_THREADS));
         calls = new AsyncCalls(admission, callbacks::add);
     }
 
-    /** Returns this. */
-    ClientThreads start()
+    /** Runs a client that is open. Returns this. */
+    ClientThreads start(final ClientCore openCore)
     {
+        core = openCore;
+        return start(() -> openCore);
+    }
+
+    /** @param open runs on the client's thread. */
+    ClientThreads start(final Supplier<ClientCore> open)
+    {
+        opener = open;
         // A member's own client must not keep the process alive after that member has failed.
-        hold = ctx.isOfMember ? ProcessHold.NONE : ProcessHold.take();
+        hold = settings.isOfMember() ? ProcessHold.NONE : ProcessHold.take();
         try
         {
             thread.start();
@@ -58,12 +68,6 @@ final class ClientThreads implements AsyncClient.Runner
             hold.close();
             throw ex;
         }
-    }
-
-    /** Opens the core of an {@link AsyncClient} that has not waited for a leader. */
-    static ClientCore open(final ClientContext ctx)
-    {
-        return (null == ctx.sender() ? UkehiClient.openForQueries(ctx) : UkehiClient.open(ctx)).core;
     }
 
     private void run()
@@ -85,7 +89,7 @@ final class ClientThreads implements AsyncClient.Runner
     {
         try
         {
-            core = null == core ? open(ctx) : core;
+            core = opener.get();
             calls.start(core);
             while (!admission.isClosed() && cycle())
             {
@@ -107,7 +111,7 @@ final class ClientThreads implements AsyncClient.Runner
     /** Returns false if the client cannot go on: the program has closed its Aeron client, or interrupts this thread. */
     private boolean cycle()
     {
-        core.idleStrategy.idle(calls.doWork());
+        core.idleStrategy().idle(calls.doWork());
         return !core.isClosed() && !Thread.interrupted();
     }
 
@@ -154,7 +158,7 @@ final class ClientThreads implements AsyncClient.Runner
     {
         if (null != core)
         {
-            core.transport.port.wake();
+            core.wake();
         }
         // With the media driver of another process, the idle strategy parks the thread.
         LockSupport.unpark(thread);
@@ -179,9 +183,9 @@ final class ClientThreads implements AsyncClient.Runner
     }
 
     @Override
-    public AsyncSubscription startSubscription()
+    public MessageQueue startSubscription()
     {
-        final AsyncSubscription subscription = new AsyncSubscription(MAX_WAITING_BYTES, this::wake, errors);
+        final MessageQueue subscription = new MessageQueue(MAX_WAITING_BYTES, this::wake, errors);
         listenerThreads.removeIf(listener -> !listener.isAlive());
         listenerThreads.add(Thread.ofPlatform().name("ukehi-client-messages").daemon().start(subscription::deliverAll));
         return subscription;

@@ -1,5 +1,6 @@
 package io.ukehi.client;
 
+import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.internal.client.CommandHead;
 import org.agrona.DirectBuffer;
 
@@ -28,10 +29,11 @@ final class CommandCall extends ClientCall
     CommandHead head;
     /** The correlation id; 0 until the session has accepted the command. */
     long id;
-    /** Null until the session has reported the command's end. */
-    Outcome outcome;
+    /** Null until the session has reported the command's end; {@link ReplyCode#NULL_VAL} for an unknown outcome. */
+    ReplyCode code;
 
     private final Limit limit;
+    private Session session;
     private DirectBuffer buffer;
     private int offset;
     private int length;
@@ -52,7 +54,7 @@ final class CommandCall extends ClientCall
         offset = newOffset;
         length = newLength;
         id = 0;
-        outcome = null;
+        code = null;
         return this;
     }
 
@@ -60,16 +62,19 @@ final class CommandCall extends ClientCall
     void drop()
     {
         core = null;
+        explain = null;
+        session = null;
         buffer = null;
     }
 
     @Override
-    void start(final ClientCore ofClient)
+    void start(final ClientCore ofClient, final Explanations explanations)
     {
-        super.start(ofClient);
-        sessionCount = core.stats.sessions;
-        core.session.onNewCommand();
-        core.session.commands.unhandled.onRequest(beganNs());
+        super.start(ofClient, explanations);
+        session = core.session();
+        sessionCount = core.counts().sessions;
+        session.onNewCommand();
+        core.onRequest(beganNs());
     }
 
     boolean isSent()
@@ -85,13 +90,13 @@ final class CommandCall extends ClientCall
 
     private boolean offer(final long nowNs)
     {
-        if (core.session.shutOuts.isTurnedAwayAfter(sessionCount))
+        if (session.isTurnedAwayAfter(sessionCount))
         {
-            return end(Explanations.turnedAway());
+            return end(explain.turnedAway());
         }
         if (Limit.WHOLE_CALL == limit && isOverdue(nowNs))
         {
-            return end(Explanations.notTaken(core, timeoutNs));
+            return end(explain.notTaken(timeoutNs));
         }
         final long result = core.offer(head, buffer, offset, length);
         if (result > 0)
@@ -100,28 +105,28 @@ final class CommandCall extends ClientCall
             sentNs = nowNs;
             return false;
         }
-        if (failIfAny(Explanations.refusal(core, result, head.length() + length)) || failIfAny(core.writeRefusal()))
+        if (failIfAny(explain.refusal(result, head.length() + length)) || failIfAny(explain.writeRefusal()))
         {
             return true;
         }
-        final boolean isBusy = Limit.UNTIL_SENT_IF_STALLED == limit && nowNs - core.committedNs < timeoutNs;
-        return isOverdue(nowNs) && !isBusy && end(Explanations.notTaken(core, timeoutNs));
+        final boolean isBusy = Limit.UNTIL_SENT_IF_STALLED == limit && nowNs - core.committedNs() < timeoutNs;
+        return isOverdue(nowNs) && !isBusy && end(explain.notTaken(timeoutNs));
     }
 
     private boolean awaitReply(final long nowNs)
     {
-        if (Outcome.UNKNOWN == outcome)
+        if (ReplyCode.NULL_VAL == code)
         {
-            return end(Explanations.unknown(core, id, nowNs - sentNs));
+            return end(explain.unknown(id, nowNs - sentNs));
         }
-        if (null != outcome)
+        if (null != code)
         {
-            core.committedNs = nowNs;
+            core.onCallCommitted(nowNs);
             return end(null);
         }
-        if (core.clusters.isSplit())
+        if (core.isSplit())
         {
-            return stopWaiting("no reply, and now " + core.clusters.split(), false);
+            return stopWaiting("no reply, and now " + core.describeSplit(), false);
         }
         return Limit.WHOLE_CALL == limit && isOverdue(nowNs) &&
             stopWaiting("no reply" + Explanations.within(timeoutNs), true);
@@ -130,11 +135,11 @@ final class CommandCall extends ClientCall
     /**
      * Ends a call whose command is sent. The session goes on sending it, and holds back reads until its fate is final.
      *
-     * @param isEarly as in {@link CommandSender#forget}.
+     * @param isEarly as in {@link Session#forget}.
      */
     boolean stopWaiting(final String reason, final boolean isEarly)
     {
-        core.session.commands.forget(id, isEarly);
-        return end(new OutcomeUnknownException(id, reason));
+        session.forget(id, isEarly);
+        return end(explain.exceptions.unknown(id, reason));
     }
 }

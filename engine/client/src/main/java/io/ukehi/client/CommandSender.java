@@ -3,11 +3,14 @@ package io.ukehi.client;
 import io.aeron.Publication;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.codecs.client.ReplyRecordDecoder;
+import io.ukehi.internal.client.ClientCounts;
 import io.ukehi.internal.client.ClientPort;
+import io.ukehi.internal.client.ClientSettings;
 import io.ukehi.internal.client.ClientTransport;
 import io.ukehi.internal.client.CommandHead;
 import io.ukehi.internal.client.CommandWindow;
 import io.ukehi.internal.client.RequestPublisher;
+import io.ukehi.internal.client.ResultCodes;
 import io.ukehi.internal.thread.CompiledApart;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
@@ -34,7 +37,7 @@ final class CommandSender
     private final RequestPublisher requests;
     private final Listeners listeners;
     private final LeaderLink leader;
-    private final ClientStats stats;
+    private final ClientCounts counts;
     private final Naming naming;
     private final CommandWindow window;
     private final Confirmations confirmations;
@@ -63,23 +66,23 @@ final class CommandSender
     private long baseId;
 
     CommandSender(
-        final ClientContext ctx,
+        final ClientSettings settings,
         final ClientTransport transport,
         final LeaderLink leader,
         final Listeners listeners,
-        final ClientStats stats,
+        final ClientCounts counts,
         final Naming naming)
     {
-        port = transport.port;
-        requests = transport.requests;
+        port = transport.port();
+        requests = transport.requests();
         this.listeners = listeners;
         this.leader = leader;
-        this.stats = stats;
+        this.counts = counts;
         this.naming = naming;
-        clock = ctx.nanoClock();
-        messageTimeoutNs = ctx.messageTimeoutNs();
-        backoffMinNs = ctx.backoffMinNs();
-        maxOutstanding = ctx.maxOutstanding();
+        clock = settings.nanoClock();
+        messageTimeoutNs = settings.messageTimeoutNs();
+        backoffMinNs = settings.backoffMinNs();
+        maxOutstanding = settings.maxOutstanding();
         confirmations = new Confirmations(requests);
         window = new CommandWindow(maxOutstanding, MAX_WINDOW_LENGTH);
         answeredNs = clock.nanoTime();
@@ -148,7 +151,7 @@ final class CommandSender
     /**
      * Accepts a command. {@link #flush} sends it, or a later call of this method once the commands fill a message.
      *
-     * @return its correlation id, greater than 0; or {@link UkehiClient#BACK_PRESSURED}.
+     * @return its correlation id, greater than 0; or {@link ResultCodes#BACK_PRESSURED}.
      */
     long offer(
         final long sessionId, final CommandHead head, final DirectBuffer buffer, final int offset, final int length)
@@ -159,19 +162,19 @@ final class CommandSender
         if (!window.hasRoom(sentHead.length() + length, windowLimit))
         {
             onNoRoom();
-            return UkehiClient.BACK_PRESSURED;
+            return ResultCodes.BACK_PRESSURED;
         }
         final int recordLength = CommandWindow.recordLength(sentHead.length() + length);
         if (gatheredLength > 0 && gatheredLength + recordLength > longestMessage() && isHeldUp())
         {
-            return UkehiClient.BACK_PRESSURED;
+            return ResultCodes.BACK_PRESSURED;
         }
         final long sequence = window.next();
         head.stamp(port);
         window.add(sessionId, sentHead, buffer, offset, length);
         naming.onAccepted(sequence, head);
         gatheredLength += recordLength;
-        stats.accepted++;
+        counts.accepted++;
         return baseId + sequence;
     }
 
@@ -238,7 +241,7 @@ final class CommandSender
             confirmations.onCommandSent(nowNs);
         }
         final long next = window.nextToSend();
-        stats.resent += Math.max(0, Math.min(sentTo, next) - first);
+        counts.resent += Math.max(0, Math.min(sentTo, next) - first);
         sentTo = Math.max(sentTo, next);
         return (int)(next - first);
     }
@@ -303,7 +306,7 @@ final class CommandSender
         int count = 0;
         for (long sequence; isAwaitingReply && 0 != (sequence = window.pollExpired(nowNs, messageTimeoutNs)); count++)
         {
-            stats.timeouts++;
+            counts.timeouts++;
             giveUp(sequence);
         }
         return count;
@@ -331,11 +334,7 @@ final class CommandSender
         }
     }
 
-    /**
-     * A caller stops waiting for its command, and reports the outcome as unknown.
-     *
-     * @param isEarly whether that is at the caller's own timeout, which is no reason to give up the session.
-     */
+    /** As {@link Session#forget}. */
     void forget(final long correlationId, final boolean isEarly)
     {
         listeners.forget(correlationId, isEarly);
@@ -376,10 +375,8 @@ final class CommandSender
         {
             naming.onApplied(sequence);
         }
-        final Outcome outcome =
-            ReplyCode.COMMITTED == code || ReplyCode.REPEATED == code ? Outcome.COMMITTED : Outcome.REJECTED;
         unhandled.beforeListener(isNumbered ? sequence : UnhandledReplies.NONE);
-        if (!listeners.onReply(baseId + sequence, outcome, code, reply.index(), reply.token(), buffer, offset, length))
+        if (!listeners.onReply(baseId + sequence, code, reply.index(), reply.token(), buffer, offset, length))
         {
             unhandled.keepUntilNextCall();
         }

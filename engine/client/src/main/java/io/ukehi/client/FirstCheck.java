@@ -1,7 +1,9 @@
 package io.ukehi.client;
 
+import io.ukehi.internal.client.ClientSettings;
 import io.ukehi.internal.client.ClientTransport;
 import io.ukehi.internal.client.Member;
+
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -30,14 +32,14 @@ final class FirstCheck
     private long polledNs;
     private long waitedNs;
 
-    FirstCheck(final ClientContext ctx, final ClientTransport transport)
+    FirstCheck(final ClientSettings settings, final ClientTransport transport)
     {
         this.transport = transport;
-        areEndpointsGuessed = !ctx.tellsEndpointCount();
-        connectNs = ctx.keepAliveIntervalNs();
-        answerNs = ctx.keepAliveTimeoutNs();
+        areEndpointsGuessed = !settings.tellsEndpointCount();
+        connectNs = settings.keepAliveIntervalNs();
+        answerNs = settings.keepAliveTimeoutNs();
         // The wait must leave time for the call that it delays.
-        farNs = Math.min(FAR_NS, Math.min(ctx.connectTimeoutNs(), ctx.messageTimeoutNs()) / 2);
+        farNs = Math.min(FAR_NS, Math.min(settings.connectTimeoutNs(), settings.messageTimeoutNs()) / 2);
     }
 
     /** Asks the members that have not answered. Returns whether the client has waited long enough for them. */
@@ -49,7 +51,7 @@ final class FirstCheck
         polledNs = nowNs;
         final long leastNs = isOtherSitePossible() ? farNs : 0;
         boolean isOver = true;
-        for (final Member member : transport.members.all())
+        for (final Member member : transport.members().all())
         {
             if (member.isExpected && !member.hasSentIdentity)
             {
@@ -66,7 +68,7 @@ final class FirstCheck
     private void ask(final Member member, final long nowNs)
     {
         if ((!member.isAskedForIdentity || nowNs - member.askedForIdentityNs >= answerNs) &&
-            transport.requests.status(member))
+            transport.requests().status(member))
         {
             member.isAskedForIdentity = true;
             member.askedForIdentityNs = nowNs;
@@ -77,14 +79,14 @@ final class FirstCheck
     {
         int answered = 0;
         int silent = 0;
-        for (final Member member : transport.members.all())
+        for (final Member member : transport.members().all())
         {
             if (member.knowsOtherCluster)
             {
                 return true;
             }
             answered += member.hasSentIdentity ? 1 : 0;
-            silent += !member.hasSentIdentity && transport.members.isConfigured(member) ? 1 : 0;
+            silent += !member.hasSentIdentity && transport.members().isConfigured(member) ? 1 : 0;
         }
         return !areEndpointsGuessed && silent >= answered;
     }

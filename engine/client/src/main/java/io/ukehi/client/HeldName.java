@@ -8,12 +8,14 @@ import io.ukehi.codecs.client.SenderOpenedDecoder;
 import io.ukehi.internal.client.CommandHead;
 import io.ukehi.internal.client.Member;
 import io.ukehi.internal.client.RequestPublisher;
+import io.ukehi.internal.os.DirectBuffers;
 import io.ukehi.once.NumberedReply;
 import io.ukehi.once.Sender;
+import org.agrona.DirectBuffer;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import org.agrona.DirectBuffer;
 
 /**
  * A client's claim to a sender's name.
@@ -26,6 +28,9 @@ import org.agrona.DirectBuffer;
  */
 final class HeldName implements Sender, Naming
 {
+    static final String OLDER_MEMBER = "a member runs Ukehi 0.3.0 or before, and the cluster takes request " +
+        "keys and named senders only when all members know them: upgrade all members";
+
     private static final String AGAIN = ": connect again, and continue after the last applied number";
 
     private final SentNumbers numbers;
@@ -111,10 +116,16 @@ final class HeldName implements Sender, Naming
     }
 
     /** Why the name is lost. */
-    SenderException exception()
+    String describeLoss()
     {
-        return new SenderException("this client " + (wasTaken() ? "has lost" : "cannot take") + " the sender's name '" +
-            name + "', because " + loss, successor);
+        return "this client " + (wasTaken() ? "has lost" : "cannot take") + " the sender's name '" + name +
+            "', because " + loss;
+    }
+
+    /** The process that has taken the name; null if it was lost otherwise. */
+    String successor()
+    {
+        return successor;
     }
 
     @Override
@@ -122,7 +133,7 @@ final class HeldName implements Sender, Naming
     {
         if (Availability.OLDER_MEMBER == leader.keysAndNames && !wasTaken())
         {
-            loss = Explanations.OLDER_MEMBER;
+            loss = OLDER_MEMBER;
             return false;
         }
         // A member that is alone begins its cluster, and so agrees on names, only when a client asks for a session.
@@ -239,7 +250,7 @@ final class HeldName implements Sender, Naming
         else if (number > 0)
         {
             inherited.add(
-                new NumberedReply(number, reply.index(), reply.token(), AsyncCalls.copy(buffer, offset, length)));
+                new NumberedReply(number, reply.index(), reply.token(), DirectBuffers.copyOf(buffer, offset, length)));
         }
         if (!isInheriting())
         {

@@ -2,6 +2,8 @@ package io.ukehi.client;
 
 import io.ukehi.codecs.client.ConnectCode;
 import io.ukehi.codecs.client.ConnectReplyDecoder;
+import io.ukehi.internal.client.ClientCounts;
+import io.ukehi.internal.client.ClientSettings;
 import io.ukehi.internal.client.ClientTransport;
 import io.ukehi.internal.client.LeaderFinder;
 import io.ukehi.internal.client.LeaderWatch;
@@ -28,7 +30,7 @@ final class LeaderLink
 
     private final Members members;
     private final RequestPublisher requests;
-    private final ClientStats stats;
+    private final ClientCounts counts;
     private final LeaderFinder finder;
     private final LeaderWatch watch;
     private final MemberClusters clusters;
@@ -39,21 +41,22 @@ final class LeaderLink
     private long lastTerm;
 
     LeaderLink(
-        final ClientContext ctx,
+        final ClientSettings settings,
         final ClientTransport transport,
         final MemberClusters clusters,
-        final ClientStats stats,
+        final ClientCounts counts,
         final long nowNs)
     {
         this.clusters = clusters;
-        this.stats = stats;
-        members = transport.members;
-        requests = transport.requests;
-        requests.endpointCount(ctx.tellsEndpointCount() ? members.count() : 0);
-        finder = new LeaderFinder(members.count(), transport.firstMember.index, ctx.backoffMinNs(), ctx.backoffMaxNs(),
+        this.counts = counts;
+        members = transport.members();
+        requests = transport.requests();
+        requests.endpointCount(settings.tellsEndpointCount() ? members.count() : 0);
+        finder = new LeaderFinder(
+            members.count(), transport.firstMember().index, settings.backoffMinNs(), settings.backoffMaxNs(),
             (index, correlationId) -> requests.connect(members.all()[index], correlationId));
-        watch = new LeaderWatch(ctx.keepAliveIntervalNs(), ctx.keepAliveTimeoutNs());
-        standbyIntervalNs = STANDBY_FACTOR * ctx.keepAliveIntervalNs();
+        watch = new LeaderWatch(settings.keepAliveIntervalNs(), settings.keepAliveTimeoutNs());
+        standbyIntervalNs = STANDBY_FACTOR * settings.keepAliveIntervalNs();
         standbyDueNs = nowNs + standbyIntervalNs;
         search(null, nowNs);
     }
@@ -103,7 +106,7 @@ final class LeaderLink
     void search(final Member likely, final long nowNs)
     {
         leader = null;
-        stats.searches++;
+        counts.searches++;
         finder.search(indexOf(likely), nowNs);
     }
 
@@ -266,7 +269,7 @@ final class LeaderLink
 
     private void onFound(final Member from, final long term, final long nowNs)
     {
-        stats.connects++;
+        counts.connects++;
         watch.onConnected(nowNs);
         if (from == lastLeader && term == lastTerm)
         {

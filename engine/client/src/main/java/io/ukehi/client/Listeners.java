@@ -3,11 +3,13 @@ package io.ukehi.client;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.internal.assertion.Invariant;
-import java.util.ArrayDeque;
+import io.ukehi.internal.client.OutcomeSink;
 import org.agrona.DirectBuffer;
 import org.agrona.LangUtil;
 import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import java.util.ArrayDeque;
 
 /**
  * Calls the listeners of a poll for commands and queries that have ended. An exception of a listener is kept until the
@@ -26,26 +28,23 @@ final class Listeners
     /** Those of them whose callers have stopped waiting before the message timeout. */
     private final LongHashSet forgottenEarly = new LongHashSet();
     private final ArrayDeque<Answer> keptAnswers = new ArrayDeque<>();
-    private ReplyListener replyListener;
-    private QueryListener queryListener;
+    private OutcomeSink sink;
     private Throwable failure;
     private boolean isPolling;
 
     /** A poll begins. */
-    void begin(final ReplyListener replies, final QueryListener queries)
+    void begin(final OutcomeSink ofPoll)
     {
         Invariant.check(!isPolling, "the public calls keep a listener from polling");
         isPolling = true;
-        replyListener = replies;
-        queryListener = queries;
+        sink = ofPoll;
     }
 
     /** The poll is over. */
     void end()
     {
         isPolling = false;
-        replyListener = null;
-        queryListener = null;
+        sink = null;
     }
 
     /** Whether the present call may come from a listener. */
@@ -65,16 +64,10 @@ final class Listeners
         }
     }
 
-    /**
-     * As {@link #rethrow()}, at the end of a command. An exception of a client, from a call that a listener has made,
-     * would pass for the outcome of that command. So it waits for the next call, which throws it before it sends.
-     */
-    void rethrowAfterCommand()
+    /** What {@link #rethrow()} would throw; null if nothing. */
+    Throwable failure()
     {
-        if (!(failure instanceof UkehiClientException))
-        {
-            rethrow();
-        }
+        return failure;
     }
 
     /**
@@ -111,7 +104,7 @@ final class Listeners
         final boolean isNews = forgotten.add(correlationId);
         if (isNews)
         {
-            tell(correlationId, Outcome.UNKNOWN, ReplyCode.NULL_VAL, 0, 0, NOTHING, 0, 0);
+            tell(correlationId, ReplyCode.NULL_VAL, 0, 0, NOTHING, 0, 0);
         }
         return isNews;
     }
@@ -119,23 +112,17 @@ final class Listeners
     /** A command has ended with an unknown outcome. */
     void onUnknown(final long correlationId)
     {
-        onReply(correlationId, Outcome.UNKNOWN, ReplyCode.NULL_VAL, 0, 0, NOTHING, 0, 0);
+        onReply(correlationId, ReplyCode.NULL_VAL, 0, 0, NOTHING, 0, 0);
     }
 
     /** A command has ended. Returns false if the listener has thrown. */
     boolean onReply(
-        final long correlationId,
-        final Outcome outcome,
-        final ReplyCode code,
-        final long index,
-        final long token,
-        final DirectBuffer buffer,
-        final int offset,
-        final int length)
+        final long correlationId, final ReplyCode code, final long index, final long token, final DirectBuffer buffer,
+        final int offset, final int length)
     {
         if (forgotten.isEmpty() || !forgotten.remove(correlationId))
         {
-            return tell(correlationId, outcome, code, index, token, buffer, offset, length);
+            return tell(correlationId, code, index, token, buffer, offset, length);
         }
         forgottenEarly.remove(correlationId);
         return true;
@@ -143,7 +130,6 @@ final class Listeners
 
     private boolean tell(
         final long correlationId,
-        final Outcome outcome,
         final ReplyCode code,
         final long index,
         final long token,
@@ -153,7 +139,7 @@ final class Listeners
     {
         try
         {
-            replyListener.onReply(correlationId, outcome, code, index, token, buffer, offset, length);
+            sink.onReply(correlationId, code, index, token, buffer, offset, length);
             return true;
         }
         catch (final Throwable ex)
@@ -179,14 +165,9 @@ final class Listeners
         final int offset,
         final int length)
     {
-        if (null == queryListener)
-        {
-            // The caller has given up its queries.
-            return;
-        }
         try
         {
-            queryListener.onQuery(correlationId, code, memberId, index, buffer, offset, length);
+            sink.onAnswer(correlationId, code, memberId, index, buffer, offset, length);
         }
         catch (final Throwable ex)
         {

@@ -1,10 +1,12 @@
 package io.ukehi.client;
 
 import io.ukehi.codecs.client.ConnectReplyDecoder;
+import io.ukehi.internal.client.ClientSettings;
 import io.ukehi.internal.client.ClientTransport;
 import io.ukehi.internal.client.ClusterIdentities;
 import io.ukehi.internal.client.Member;
 import io.ukehi.internal.client.Members;
+
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -52,13 +54,13 @@ final class MemberClusters
     private boolean hasAskedAgain;
     private long askedAgainNs;
 
-    MemberClusters(final ClientContext ctx, final ClientTransport transport, final Listener listener)
+    MemberClusters(final ClientSettings settings, final ClientTransport transport, final Listener listener)
     {
         this.transport = transport;
         this.listener = listener;
-        members = transport.members;
-        named = ClusterIdentities.parse(ctx.clusterIdentity());
-        firstCheck = new FirstCheck(ctx, transport);
+        members = transport.members();
+        named = ClusterIdentities.parse(settings.clusterIdentity());
+        firstCheck = new FirstCheck(settings, transport);
         isChecked = named.isNamed();
     }
 
@@ -133,8 +135,8 @@ final class MemberClusters
             own = 0 == own && named.allows(member.identity) ? member.identity : own;
             isAnyOpen |= member.isExpected && (0 == member.identity || own == member.identity);
         }
-        split = isAnyOpen ? null : "no endpoint leads to cluster " + describeOwn() + " (" +
-            ClientContext.CLUSTER_IDENTITY_PROP_NAME + "). Correct the endpoints, or the setting if the cluster was " +
+        split = isAnyOpen ? null : "no endpoint leads to cluster " + describeOwn() +
+            " (ukehi.client.cluster.identity). Correct the endpoints, or the setting if the cluster was " +
             "restored:" + members.describe(member -> "belongs to cluster " + ClusterIdentities.text(member.identity));
     }
 
@@ -252,7 +254,7 @@ final class MemberClusters
         {
             if (member.isExpected)
             {
-                transport.requests.connect(member, 0);
+                transport.requests().connect(member, 0);
             }
         }
         return 1;

@@ -2,15 +2,17 @@ package io.ukehi.client;
 
 import io.ukehi.internal.client.PushReceiver;
 import io.ukehi.internal.client.PushSubscriptions;
+import io.ukehi.internal.os.DirectBuffers;
 import io.ukehi.push.MessageListener;
 import io.ukehi.push.Position;
 import io.ukehi.push.PushListener;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
 import org.agrona.DirectBuffer;
 
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+
 /**
- * Copies the messages of the cluster into the queue of an {@link AsyncSubscription}, and grants the leader no credit
+ * Copies the messages of the cluster into a {@link MessageQueue}, and grants the leader no credit
  * while that queue is full. The client's thread owns it.
  */
 final class MessageFeed implements PushListener
@@ -18,7 +20,7 @@ final class MessageFeed implements PushListener
     /** Interval at which the feed passes on problems, and progress without a message. */
     private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    final AsyncSubscription subscription;
+    final MessageQueue subscription;
     private final MessageListener<byte[]> listener;
     private final BiFunction<PushSubscriptions, PushListener, PushReceiver> opener;
     private PushReceiver source;
@@ -27,7 +29,7 @@ final class MessageFeed implements PushListener
     private long lookDueNs;
 
     MessageFeed(
-        final AsyncSubscription subscription,
+        final MessageQueue subscription,
         final Position from,
         final MessageListener<byte[]> listener,
         final BiFunction<PushSubscriptions, PushListener, PushReceiver> opener)
@@ -73,7 +75,7 @@ final class MessageFeed implements PushListener
     public void onMessage(
         final long number, final long index, final DirectBuffer buffer, final int offset, final int length)
     {
-        final byte[] message = AsyncCalls.copy(buffer, offset, length);
+        final byte[] message = DirectBuffers.copyOf(buffer, offset, length);
         final Position next = source.position();
         add(() -> listener.onMessage(message, index, next), next, length);
     }

@@ -6,12 +6,12 @@ final class NameCall extends ClientCall
     @Override
     boolean advance(final long nowNs)
     {
-        final HeldName name = core.session.name;
+        final HeldName name = core.name();
         if (name.isReady() || name.isLost())
         {
-            return end(name.isLost() ? name.exception() : null);
+            return end(name.isLost() ? explain.nameLost() : null);
         }
         core.wantSession();
-        return failIfAny(core.writeRefusal()) || isOverdue(nowNs) && end(Explanations.notConnected(core, timeoutNs));
+        return failIfAny(explain.writeRefusal()) || isOverdue(nowNs) && end(explain.notConnected(timeoutNs));
     }
 }

@@ -47,7 +47,7 @@ final class NumberedCalls
     }
 
     /** Why a command must not be sent: after it, the cluster would refuse a missing one. Null if it may be. */
-    UkehiClientException gapBefore(final AsyncCall.Command<?> command)
+    RuntimeException gapBefore(final AsyncCall.Command<?> command, final Exceptions exceptions)
     {
         final long number = command.number();
         while (!missing.isEmpty() && missing.first() <= lastSent)
@@ -59,25 +59,25 @@ final class NumberedCalls
         {
             return null;
         }
-        return new CommandRejectedException(ReplyCode.REJECTED_OUT_OF_ORDER, "command " + number + " was not sent, " +
+        return exceptions.rejected(ReplyCode.REJECTED_OUT_OF_ORDER, "command " + number + " was not sent, " +
             (areTooManyMissing ? "because too many commands have failed without being sent: open another client" :
             "because command " + missing.first() + " has failed without being sent: submit both again, in order"));
     }
 
     /** Keeps the session from confirming a reply from the first command on whose callbacks have not returned. */
-    void holdUnhandled(final CommandSender commands, final long nowNs)
+    void holdUnhandled(final Session session, final long nowNs)
     {
+        final UnhandledReplies replies = session.unhandled();
         while (!unhandled.isEmpty() && unhandled.peek().isHandled)
         {
             final AsyncCall.Command<?> handled = unhandled.remove();
             if (!handled.isCommitted())
             {
                 // The program has learned only now that the outcome is unknown.
-                commands.unhandled.onUnknown(handled.call.id - commands.baseId(), nowNs);
+                replies.onUnknown(session.sequenceOf(handled.call.id), nowNs);
             }
         }
-        commands.unhandled.inCallbacks(
-            unhandled.isEmpty() ? UnhandledReplies.NONE : unhandled.peek().call.id - commands.baseId());
+        replies.inCallbacks(unhandled.isEmpty() ? UnhandledReplies.NONE : session.sequenceOf(unhandled.peek().call.id));
     }
 
     /** Wraps what completes a command's future, so that the end of its callbacks is noted. */

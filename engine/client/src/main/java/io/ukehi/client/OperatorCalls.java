@@ -3,13 +3,18 @@ package io.ukehi.client;
 import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.codecs.client.AdminOperation;
 import io.ukehi.codecs.client.Availability;
+import io.ukehi.internal.client.ClientSettings;
 import io.ukehi.internal.client.Member;
+import io.ukehi.internal.client.Members;
 import io.ukehi.raft.AdminOutcome;
+import org.agrona.concurrent.NanoClock;
+
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
-import org.agrona.concurrent.NanoClock;
 
 /** The calls of {@link UkehiClient} that ask members for their status or for an operation, and wait for the answer. */
 final class OperatorCalls
@@ -17,27 +22,35 @@ final class OperatorCalls
     private static final String WHEN = "while waiting for an operation";
 
     private final ClientCore core;
-    private final ClientContext ctx;
-    private final WaitingCalls calls;
+    private final ClientSettings settings;
+    private final WaitingCalls<?> calls;
+    private final Members members;
+    private final LeaderLink leader;
+    private final OperatorRequests requests;
+    /** By the member's id: the answers to the latest call. */
+    private final Map<Integer, MemberStatus> statuses = new HashMap<>();
     private final NanoClock clock;
 
     /** What the last answer has said besides its code. */
     String lastText = "";
 
-    OperatorCalls(final ClientCore core, final ClientContext ctx, final WaitingCalls calls)
+    OperatorCalls(final ClientCore core, final WaitingCalls<?> calls)
     {
         this.core = core;
-        this.ctx = ctx;
         this.calls = calls;
-        clock = ctx.nanoClock();
+        settings = core.settings();
+        members = core.members();
+        leader = core.leader();
+        requests = core.operatorRequests();
+        clock = settings.nanoClock();
     }
 
     private Member member(final int id)
     {
-        final Member member = core.members.withId(id);
+        final Member member = members.withId(id);
         if (null == member)
         {
-            throw new IllegalArgumentException("member " + id + " is not among the endpoints " + ctx.endpoints());
+            throw new IllegalArgumentException("member " + id + " is not among the endpoints " + settings.endpoints());
         }
         return member;
     }
@@ -45,23 +58,23 @@ final class OperatorCalls
     MemberStatus status(final int memberId, final long timeoutNs)
     {
         askStatus(timeoutNs, member(memberId).id);
-        if (!core.statuses.containsKey(memberId))
+        if (!statuses.containsKey(memberId))
         {
             throw new ClientTimeoutException("member " + memberId + " did not answer" + Explanations.within(timeoutNs));
         }
-        return core.statuses.get(memberId);
+        return statuses.get(memberId);
     }
 
     ClusterStatus clusterStatus(final long timeoutNs)
     {
-        askStatus(timeoutNs, Arrays.stream(core.members.all()).mapToInt(member -> member.id).toArray());
+        askStatus(timeoutNs, Arrays.stream(members.all()).mapToInt(member -> member.id).toArray());
         final List<MemberStatus> answered = new ArrayList<>();
         final List<Integer> silent = new ArrayList<>();
-        for (final Member member : core.members.all())
+        for (final Member member : members.all())
         {
-            if (core.statuses.containsKey(member.id))
+            if (statuses.containsKey(member.id))
             {
-                answered.add(core.statuses.get(member.id));
+                answered.add(statuses.get(member.id));
             }
             else
             {
@@ -78,14 +91,17 @@ final class OperatorCalls
         Arrays.fill(dueNs, clock.nanoTime());
         final BooleanSupplier haveAllAnswered = () ->
         {
-            core.checkOpen();
+            if (core.isClosed())
+            {
+                throw ClientExceptions.INSTANCE.closed(null);
+            }
             boolean haveAll = true;
             for (int i = 0; i < ids.length; i++)
             {
-                final boolean isSilent = !core.statuses.containsKey(ids[i]);
-                if (isSilent && clock.nanoTime() - dueNs[i] >= 0 && core.requests.status(member(ids[i])))
+                final boolean isSilent = !statuses.containsKey(ids[i]);
+                if (isSilent && clock.nanoTime() - dueNs[i] >= 0 && requests.askStatus(member(ids[i])))
                 {
-                    dueNs[i] = clock.nanoTime() + ctx.keepAliveTimeoutNs();
+                    dueNs[i] = clock.nanoTime() + settings.keepAliveTimeoutNs();
                 }
                 haveAll &= !isSilent;
             }
@@ -93,12 +109,13 @@ final class OperatorCalls
         };
         final boolean isComplete = calls.call(() ->
         {
-            core.forgetStatuses();
+            statuses.clear();
+            requests.receiveStatuses(reply -> statuses.put(reply.nodeId(), MemberStatus.of(reply)));
             return calls.await(haveAllAnswered, timeoutNs);
         });
         if (!isComplete)
         {
-            WaitingCalls.checkInterrupt("while asking for a member's status");
+            calls.checkInterrupt("while asking for a member's status");
         }
     }
 
@@ -118,10 +135,10 @@ final class OperatorCalls
 
     AdminAnswer stepDown(final long timeoutNs)
     {
-        final long before = core.leader.term();
+        final long before = leader.term();
         final AdminAnswer answer = askLeader(AdminOperation.STEP_DOWN, 0, "", timeoutNs);
         if (AdminOutcome.STARTED == answer.outcome() &&
-            !awaitChange(() -> core.leaderId() > 0 && core.leader.term() > before, timeoutNs))
+            !awaitChange(() -> core.leaderId() > 0 && leader.term() > before, timeoutNs))
         {
             throw new ClientTimeoutException("the leader has stepped down, and no other member leads yet");
         }
@@ -131,7 +148,7 @@ final class OperatorCalls
     AdminAnswer askLeader(
         final AdminOperation operation, final int targetId, final String subject, final long timeoutNs)
     {
-        return calls.call(() -> ask(UkehiClient.ANY_MEMBER, operation, targetId, subject, timeoutNs));
+        return calls.call(() -> ask(Members.ANY, operation, targetId, subject, timeoutNs));
     }
 
     AdminAnswer takeSnapshot(final int memberId, final long timeoutNs)
@@ -143,10 +160,10 @@ final class OperatorCalls
     List<SenderStatus> senders(final long timeoutNs)
     {
         final long deadlineNs = clock.nanoTime() + timeoutNs;
-        calls.awaitMembers(core.leader::isFound, timeoutNs);
+        calls.awaitMembers(leader::isFound, timeoutNs);
         if (Availability.OLDER_MEMBER == core.keysAndNames())
         {
-            throw Explanations.unsupported();
+            throw calls.explanations().unsupported();
         }
         final List<SenderStatus> senders = new ArrayList<>();
         while (true)
@@ -173,17 +190,18 @@ final class OperatorCalls
         final String subject,
         final long timeoutNs)
     {
-        final boolean isForLeader = UkehiClient.ANY_MEMBER == memberId;
+        final boolean isForLeader = Members.ANY == memberId;
         final long deadlineNs = clock.nanoTime() + timeoutNs;
         final long[] unansweredTerm = {Long.MAX_VALUE};
         // A repeated request must not make the next leader step down too.
         final BooleanSupplier hasSteppedDown =
-            () -> AdminOperation.STEP_DOWN == operation && core.leader.term() > unansweredTerm[0];
+            () -> AdminOperation.STEP_DOWN == operation && leader.term() > unansweredTerm[0];
         final BooleanSupplier isSent = () ->
         {
             // An operator needs a leader, but no session: the cluster may be unable to confirm one.
-            final int id = !isForLeader ? memberId : core.leader.isFound() ? core.leader.member().id : -1;
-            return hasSteppedDown.getAsBoolean() || id > 0 && core.askAdmin(member(id), operation, targetId, subject);
+            final int id = !isForLeader ? memberId : leader.isFound() ? leader.member().id : -1;
+            return hasSteppedDown.getAsBoolean() ||
+                id > 0 && requests.ask(member(id), operation, targetId, subject, clock.nanoTime());
         };
         AdminAnswer answer = null;
         for (int asked = 0; 0 == asked ? timeoutNs > 0 : calls.turn(deadlineNs); asked++)
@@ -196,10 +214,11 @@ final class OperatorCalls
             {
                 return new AdminAnswer(AdminCode.STARTED, "");
             }
-            final long term = core.leader.term();
-            final long tryNs = Math.min(ctx.keepAliveTimeoutNs(), deadlineNs - clock.nanoTime());
-            calls.await(() -> null != core.adminAnswer, tryNs, WHEN);
-            answer = core.adminAnswer;
+            final long term = leader.term();
+            final long tryNs = Math.min(settings.keepAliveTimeoutNs(), deadlineNs - clock.nanoTime());
+            calls.await(() -> null != requests.answer(), tryNs, WHEN);
+            final OperatorRequests.Answer last = requests.answer();
+            answer = null == last ? null : new AdminAnswer(last.code(), last.text());
             unansweredTerm[0] = null == answer ? term : unansweredTerm[0];
             lastText = null == answer ? "" : answer.text();
             final AdminOutcome code = null == answer ? null : answer.outcome();
@@ -208,11 +227,11 @@ final class OperatorCalls
                 return answer;
             }
         }
-        WaitingCalls.checkInterrupt(WHEN);
+        calls.checkInterrupt(WHEN);
         if (null == answer)
         {
             throw new ClientTimeoutException(
-                "no answer to the request" + Explanations.within(timeoutNs) + ":" + Explanations.members(core));
+                "no answer to the request" + Explanations.within(timeoutNs) + ":" + core.memberReport().describe());
         }
         return answer;
     }

@@ -46,12 +46,12 @@ final class PackageAccess extends ClientAccess<ClientContext, AsyncClient>
     @Override
     public void abort(final AsyncClient client, final Throwable cause)
     {
-        client.abort(cause);
+        client.submitter.abort(cause);
     }
 
     @Override
     public BooleanSupplier beginClose(final AsyncClient client)
     {
-        return client.beginClose();
+        return client.submitter.beginClose();
     }
 }

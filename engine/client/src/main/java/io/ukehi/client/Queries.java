@@ -4,15 +4,19 @@ import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.QueryReplyDecoder;
 import io.ukehi.internal.aeron.stream.Envelope;
+import io.ukehi.internal.client.ClientCounts;
+import io.ukehi.internal.client.ClientSettings;
 import io.ukehi.internal.client.ClientTransport;
 import io.ukehi.internal.client.Member;
 import io.ukehi.internal.client.Members;
 import io.ukehi.internal.client.OutstandingQueries;
 import io.ukehi.internal.client.RequestPublisher;
 import io.ukehi.internal.client.ResponseAdapter;
-import java.util.Objects;
+import io.ukehi.internal.client.ResultCodes;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
+
+import java.util.Objects;
 
 /**
  * The queries in flight. A query may go to any member that this client is connected to, because only those can answer
@@ -29,30 +33,30 @@ final class Queries
     private final MemberClusters clusters;
     private final Listeners listeners;
     private final NanoClock clock;
-    private final ClientStats stats;
+    private final ClientCounts counts;
     private final long timeoutNs;
     private final OutstandingQueries outstanding;
     private long lastCorrelationId;
     private Member nextMember;
 
     Queries(
-        final ClientContext ctx,
+        final ClientSettings settings,
         final ClientTransport transport,
         final LeaderLink leader,
         final MemberClusters clusters,
         final Listeners listeners,
-        final ClientStats stats)
+        final ClientCounts counts)
     {
         this.leader = leader;
         this.clusters = clusters;
         this.listeners = listeners;
-        this.stats = stats;
-        members = transport.members;
-        requests = transport.requests;
-        nextMember = transport.firstMember;
-        clock = ctx.nanoClock();
-        timeoutNs = ctx.messageTimeoutNs();
-        outstanding = new OutstandingQueries(ctx.maxOutstanding());
+        this.counts = counts;
+        members = transport.members();
+        requests = transport.requests();
+        nextMember = transport.firstMember();
+        clock = settings.nanoClock();
+        timeoutNs = settings.messageTimeoutNs();
+        outstanding = new OutstandingQueries(settings.maxOutstanding());
     }
 
     /** Sends a query to the leader or a member; as {@link UkehiClient#offerQuery}. */
@@ -91,7 +95,7 @@ final class Queries
     /** The given member, or else one that can be reached: the leader only if there is no other. */
     private Member choose(final int memberId)
     {
-        if (UkehiClient.ANY_MEMBER != memberId)
+        if (Members.ANY != memberId)
         {
             final Member member = members.withId(memberId);
             if (null == member)
@@ -116,16 +120,16 @@ final class Queries
     {
         if (outstanding.isFull())
         {
-            return UkehiClient.BACK_PRESSURED;
+            return ResultCodes.BACK_PRESSURED;
         }
         if (!leader.isOpen(member, nowNs) || 0 == member.maxMessageLength())
         {
-            return UkehiClient.NOT_CONNECTED;
+            return ResultCodes.NOT_CONNECTED;
         }
         // To send what the member would not even assemble would only hold up the connection.
         final int limit = Math.min(Math.max(Envelope.MAX_QUERY_LENGTH, member.maxCommandLength),
             member.maxMessageLength() - RequestPublisher.QUERY_OFFSET);
-        return length > limit ? UkehiClient.MESSAGE_TOO_LARGE : 0;
+        return length > limit ? ResultCodes.MESSAGE_TOO_LARGE : 0;
     }
 
     /** A member has answered. */
@@ -133,7 +137,7 @@ final class Queries
     {
         if (!outstanding.remove(reply.correlationId()))
         {
-            stats.late++;
+            counts.late++;
             return;
         }
         final QueryCode code = CODES[reply.codeRaw()];

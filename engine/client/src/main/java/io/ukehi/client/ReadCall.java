@@ -2,8 +2,11 @@ package io.ukehi.client;
 
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
-import java.util.concurrent.TimeUnit;
+import io.ukehi.internal.client.ClientSettings;
+import io.ukehi.internal.client.ResultCodes;
 import org.agrona.DirectBuffer;
+
+import java.util.concurrent.TimeUnit;
 
 /**
  * Sends a query again until it is answered or the timeout has passed: to the present leader, or to one member after
@@ -47,15 +50,15 @@ final class ReadCall extends ClientCall
     }
 
     @Override
-    void start(final ClientCore ofClient)
+    void start(final ClientCore ofClient, final Explanations explanations)
     {
-        super.start(ofClient);
+        super.start(ofClient, explanations);
         dueNs = beganNs();
         tryNs = FIRST_TRY_NS;
         refusal = QueryCode.NULL_VAL;
         if (Consistency.STALE != consistency)
         {
-            core.session.commands.unhandled.onRequest(beganNs());
+            core.onRequest(beganNs());
         }
     }
 
@@ -67,13 +70,13 @@ final class ReadCall extends ClientCall
             return isEnded();
         }
         forgetAttempt();
-        if (failIfAny(core.refusal()))
+        if (failIfAny(explain.refusal()))
         {
             return true;
         }
         if (isOverdue(nowNs))
         {
-            return end(Explanations.notAnswered(core, refusal, timeoutNs));
+            return end(explain.notAnswered(refusal, timeoutNs));
         }
         final long result = core.offerQuery(consistency, maxLagNs, memberId, buffer, offset, length);
         if (result > 0)
@@ -81,7 +84,7 @@ final class ReadCall extends ClientCall
             id = result;
             dueNs = nowNs + tryNs;
         }
-        return UkehiClient.MESSAGE_TOO_LARGE == result && end(Explanations.refused(QueryCode.REJECTED_TOO_LARGE));
+        return ResultCodes.MESSAGE_TOO_LARGE == result && end(explain.refused(QueryCode.REJECTED_TOO_LARGE));
     }
 
     /** The member that was asked may have ended. */
@@ -89,7 +92,7 @@ final class ReadCall extends ClientCall
     {
         if (0 != id)
         {
-            core.queries.forget(id);
+            core.forgetQuery(id);
             id = 0;
             tryNs *= 2;
         }
@@ -103,13 +106,20 @@ final class ReadCall extends ClientCall
         {
             return end(null);
         }
-        if (Explanations.isFinal(code))
+        if (QueryCode.FAILED == code)
         {
-            end(Explanations.refused(code, Explanations.failureOf(code, answer, answerOffset, answerLength)));
+            end(explain.exceptions.queryRejected(code, "the query has failed: the state machine threw " +
+                answer.getStringWithoutLengthUtf8(answerOffset, answerLength)));
+        }
+        else if (QueryCode.REJECTED_TOO_LARGE == code || QueryCode.REJECTED_UNSUPPORTED == code)
+        {
+            // No other member could answer the query either, now or later.
+            end(explain.refused(code));
         }
         refusal = code;
         // A member that has refused would only refuse again at once.
-        dueNs = core.clock.nanoTime() + core.ctx.backoffMinNs() / 4;
+        final ClientSettings settings = core.settings();
+        dueNs = settings.nanoClock().nanoTime() + settings.backoffMinNs() / 4;
         return false;
     }
 

@@ -8,15 +8,19 @@ import io.ukehi.codecs.client.ReplyRecordDecoder;
 import io.ukehi.codecs.client.SenderCode;
 import io.ukehi.codecs.client.SenderOpenedDecoder;
 import io.ukehi.codecs.client.SessionOpenedDecoder;
+import io.ukehi.internal.client.ClientCounts;
 import io.ukehi.internal.client.ClientPort;
+import io.ukehi.internal.client.ClientSettings;
 import io.ukehi.internal.client.ClientTransport;
 import io.ukehi.internal.client.CommandHead;
 import io.ukehi.internal.client.Members;
-import io.ukehi.internal.client.PushSubscriptions;
 import io.ukehi.internal.client.RequestPublisher;
 import io.ukehi.internal.client.ResponseAdapter;
+import io.ukehi.internal.client.ResultCodes;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
+
+import java.util.function.LongPredicate;
 
 import static io.ukehi.client.SessionLifecycle.NO_ID;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
@@ -40,11 +44,11 @@ final class Session
     private static final ReplyCode[] CODES =
         ResponseAdapter.byValue(ReplyCode.values(), ReplyCode::value, ReplyCode.NULL_VAL);
 
-    final SessionLifecycle life = new SessionLifecycle();
-    final CommandSender commands;
-    final ShutOuts shutOuts;
+    private final SessionLifecycle life = new SessionLifecycle();
+    private final CommandSender commands;
+    private final ShutOuts shutOuts;
     /** Null if the client has no sender's name. */
-    final HeldName name;
+    private final HeldName name;
 
     private final Naming naming;
     private final NanoClock clock;
@@ -53,7 +57,7 @@ final class Session
     private final RequestPublisher requests;
     private final Listeners listeners;
     private final LeaderLink leader;
-    private final ClientStats stats;
+    private final ClientCounts counts;
     private final Silences silences;
     private final long backoffMinNs;
     private final long backoffMaxNs;
@@ -61,26 +65,96 @@ final class Session
     private long closeDueNs;
 
     Session(
-        final ClientContext ctx,
+        final ClientSettings settings,
         final ClientTransport transport,
         final LeaderLink leader,
         final Listeners listeners,
-        final ClientStats stats)
+        final ClientCounts counts)
     {
-        port = transport.port;
-        members = transport.members;
-        requests = transport.requests;
+        port = transport.port();
+        members = transport.members();
+        requests = transport.requests();
         this.listeners = listeners;
         this.leader = leader;
-        this.stats = stats;
-        clock = ctx.nanoClock();
-        backoffMinNs = ctx.backoffMinNs();
-        backoffMaxNs = ctx.backoffMaxNs();
-        shutOuts = new ShutOuts(ctx);
-        name = null == ctx.sender() ? null : new HeldName(ctx.sender(), port.randomId(), ctx.maxOutstanding());
+        this.counts = counts;
+        clock = settings.nanoClock();
+        backoffMinNs = settings.backoffMinNs();
+        backoffMaxNs = settings.backoffMaxNs();
+        shutOuts = new ShutOuts(settings);
+        name = null == settings.sender() ? null :
+            new HeldName(settings.sender(), port.randomId(), settings.maxOutstanding());
         naming = null == name ? Naming.NONE : name;
-        commands = new CommandSender(ctx, transport, leader, listeners, stats, naming);
+        commands = new CommandSender(settings, transport, leader, listeners, counts, naming);
         silences = new Silences(clock.nanoTime());
+    }
+
+    SessionLifecycle lifecycle()
+    {
+        return life;
+    }
+
+    /** Null if the client has no sender's name. */
+    HeldName name()
+    {
+        return name;
+    }
+
+    /** What the program has done with the replies. */
+    UnhandledReplies unhandled()
+    {
+        return commands.unhandled;
+    }
+
+    /** The sequence number of a command that is sent, or was in this session. */
+    long sequenceOf(final long correlationId)
+    {
+        return correlationId - commands.baseId();
+    }
+
+    /** Commands whose listeners have not been called yet. */
+    int outstandingCount()
+    {
+        return commands.size() - listeners.forgottenCount();
+    }
+
+    /** Why the leader has refused a command until an operator acts; null if it has not, or one was committed since. */
+    ReplyCode obstacle()
+    {
+        return commands.obstacle();
+    }
+
+    /** Whether the state machine has closed the present session. */
+    boolean isShutOut()
+    {
+        return shutOuts.isShutOut();
+    }
+
+    /** Whether the state machine has closed a session before its first command, after the client had opened so many. */
+    boolean isTurnedAwayAfter(final long sessionCount)
+    {
+        return shutOuts.isTurnedAwayAfter(sessionCount);
+    }
+
+    /** Whether a command belonged to the last such session, and so was not applied. */
+    boolean isTurnedAway(final long correlationId)
+    {
+        return shutOuts.isTurnedAway(correlationId);
+    }
+
+    /**
+     * A caller stops waiting for its command, and reports the outcome as unknown.
+     *
+     * @param isEarly whether that is at the caller's own timeout, which is no reason to give up the session.
+     */
+    void forget(final long correlationId, final boolean isEarly)
+    {
+        commands.forget(correlationId, isEarly);
+    }
+
+    /** With a leader: sends the commands that are due. Returns their number. */
+    int flush()
+    {
+        return life.isOpen() && commands.isDue() ? commands.flush(clock.nanoTime()) : 0;
     }
 
     /** Whether the client has a sender's name in its settings, and will never have that name. */
@@ -169,7 +243,7 @@ final class Session
     private void giveUp(final long nowNs)
     {
         life.disown();
-        stats.sessionsLost++;
+        counts.sessionsLost++;
         life.on(Event.GIVE_UP);
         closeDueNs = nowNs;
         commands.giveUpAll();
@@ -179,9 +253,9 @@ final class Session
      * Whether the state machine has closed the session, and its last replies and messages have arrived, or have expired
      * with it.
      */
-    boolean isDrained(final PushSubscriptions pushes, final long nowNs)
+    boolean isDrained(final LongPredicate hasMessagesUpTo, final long nowNs)
     {
-        return shutOuts.isDrained(commands.firstUnanswered(), pushes, life.timeoutNs(), nowNs);
+        return shutOuts.isDrained(commands.firstUnanswered(), hasMessagesUpTo, life.timeoutNs(), nowNs);
     }
 
     /** As {@link CommandSender#offer}. There must be a leader and a session. */
@@ -189,7 +263,7 @@ final class Session
     {
         if (shutOuts.isShutOut())
         {
-            return UkehiClient.NOT_CONNECTED;
+            return ResultCodes.NOT_CONNECTED;
         }
         final long correlationId = commands.offer(life.id(), head, buffer, offset, length);
         if (correlationId > 0)
@@ -305,7 +379,7 @@ final class Session
 
     private void onGranted(final long sessionId, final long timeoutNs, final int window)
     {
-        stats.sessions += NO_ID == life.id() ? 1 : 0;
+        counts.sessions += NO_ID == life.id() ? 1 : 0;
         life.onGranted(sessionId, timeoutNs, !shutOuts.isShutOut());
         commands.limit(window);
     }
@@ -435,7 +509,7 @@ final class Session
         }
         else
         {
-            stats.late++;
+            counts.late++;
         }
     }
 
@@ -494,7 +568,7 @@ final class Session
     /** The session has ended. Ends all unanswered commands as unknown; returns their number. */
     int lose()
     {
-        shutOuts.onSessionEnd(stats.sessions, commands.baseId(), commands.lastId(), clock.nanoTime());
+        shutOuts.onSessionEnd(counts.sessions, commands.baseId(), commands.lastId(), clock.nanoTime());
         life.on(Event.FORGET);
         return commands.endAll();
     }

@@ -1,6 +1,8 @@
 package io.ukehi.client;
 
-import io.ukehi.internal.client.PushSubscriptions;
+import io.ukehi.internal.client.ClientSettings;
+
+import java.util.function.LongPredicate;
 
 /**
  * Remembers that the state machine has closed a client's session, and what the client can still fetch from it. A
@@ -16,7 +18,7 @@ final class ShutOuts
     /** Number of the state machine's last message to the closed session. */
     private long lastMessage;
     private long closedNs;
-    /** {@link ClientStats#sessions()} at the last session that was turned away. */
+    /** {@link ClientCounts#sessions} at the last session that was turned away. */
     private long turnedAway;
     /** Correlation ids of that session's commands, above the first and up to the second. */
     private long turnedAwayAbove;
@@ -24,10 +26,10 @@ final class ShutOuts
     private long turnedAwayNs;
     private long pauseNs;
 
-    ShutOuts(final ClientContext ctx)
+    ShutOuts(final ClientSettings settings)
     {
-        backoffMinNs = ctx.backoffMinNs();
-        backoffMaxNs = ctx.backoffMaxNs();
+        backoffMinNs = settings.backoffMinNs();
+        backoffMaxNs = settings.backoffMaxNs();
     }
 
     /** The leader says that the state machine has closed the present session. It repeats that until the end. */
@@ -66,10 +68,10 @@ final class ShutOuts
 
     /** Whether the last replies and messages of a closed session have arrived, or have expired with the session. */
     boolean isDrained(
-        final long firstUnanswered, final PushSubscriptions pushes, final long sessionTimeoutNs, final long nowNs)
+        final long firstUnanswered, final LongPredicate hasMessagesUpTo, final long timeoutNs, final long nowNs)
     {
         return isShutOut() &&
-            (firstUnanswered >= closedAt && pushes.hasReceived(lastMessage) || nowNs - closedNs >= sessionTimeoutNs);
+            (firstUnanswered >= closedAt && hasMessagesUpTo.test(lastMessage) || nowNs - closedNs >= timeoutNs);
     }
 
     /** Whether the client must wait before it asks for another session. */

@@ -1,12 +1,15 @@
 package io.ukehi.client;
 
-import io.aeron.Publication;
 import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.codecs.client.AdminOperation;
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.ReplyCode;
+import io.ukehi.internal.client.ClientSettings;
 import io.ukehi.internal.client.CommandHead;
-import io.ukehi.internal.client.LeaderFinder;
+import io.ukehi.internal.client.Members;
+import io.ukehi.internal.client.PushSubscriptions;
+import io.ukehi.internal.client.ResultCodes;
+import io.ukehi.internal.os.DirectBuffers;
 import io.ukehi.internal.protocol.PushRequest;
 import io.ukehi.once.KeyedReply;
 import io.ukehi.once.RequestKey;
@@ -17,17 +20,18 @@ import io.ukehi.push.PushListener;
 import io.ukehi.push.PushSubscription;
 import io.ukehi.raft.AdminOutcome;
 import io.ukehi.raft.ReadConsistency;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Connects an application to a cluster: finds the leader, sends it commands, follows a change of leaders, and reports
@@ -69,42 +73,42 @@ public final class UkehiClient implements AutoCloseable
     /**
      * No member has answered, or the leader has not yet opened a session: poll and try again. The command was not sent.
      */
-    public static final long NOT_CONNECTED = Publication.NOT_CONNECTED;
+    public static final long NOT_CONNECTED = ResultCodes.NOT_CONNECTED;
 
     /** Members answer, but none of them leads now: poll and try again. The command was not sent. */
-    public static final long NO_LEADER = LeaderFinder.NO_LEADER;
+    public static final long NO_LEADER = ResultCodes.NO_LEADER;
 
     /**
      * Too many commands are in flight, or one with an unknown outcome may still be applied: poll and try again. The
      * command was not sent.
      */
-    public static final long BACK_PRESSURED = Publication.BACK_PRESSURED;
+    public static final long BACK_PRESSURED = ResultCodes.BACK_PRESSURED;
 
     /** The client is closed. The command was not sent. */
-    public static final long CLOSED = Publication.CLOSED;
+    public static final long CLOSED = ResultCodes.CLOSED;
 
     /** The command is longer than the cluster or the term buffer allows. It was not sent. */
-    public static final long MESSAGE_TOO_LARGE = -6;
+    public static final long MESSAGE_TOO_LARGE = ResultCodes.MESSAGE_TOO_LARGE;
 
     /** For {@link #offerQuery}: any member that can be reached. */
-    public static final int ANY_MEMBER = 0;
+    public static final int ANY_MEMBER = Members.ANY;
 
     /**
      * The cluster has reached its limit of sessions, or the leader its limit of clients: try again later. Nothing was
      * sent.
      */
-    public static final long SESSION_LIMIT = LeaderFinder.SESSION_LIMIT;
+    public static final long SESSION_LIMIT = ResultCodes.SESSION_LIMIT;
 
     /**
      * The endpoints lead to different clusters. The client sends nothing until all members belong to one. Calls that
      * wait throw a {@link TwoClustersException} that names the clusters; {@link #clusterStatus} works. The command was
      * not sent.
      */
-    public static final long TWO_CLUSTERS = -9;
+    public static final long TWO_CLUSTERS = ResultCodes.TWO_CLUSTERS;
     /** A member runs 0.3.0 or before, so the cluster takes no request keys yet. The command was not sent. */
-    public static final long UNSUPPORTED = -10;
+    public static final long UNSUPPORTED = ResultCodes.UNSUPPORTED;
     /** The client has lost its sender's name, and {@link #sender()} throws the reason. The command was not sent. */
-    public static final long NAME_LOST = -11;
+    public static final long NAME_LOST = ResultCodes.NAME_LOST;
 
     /** The state of a client. */
     public enum State
@@ -120,33 +124,43 @@ public final class UkehiClient implements AutoCloseable
     }
 
     final ClientCore core;
-    private final WaitingCalls calls;
+    private final ClientSettings settings;
+    private final Session session;
+    private final SessionLifecycle life;
+    private final Listeners listeners;
+    private final PushSubscriptions pushes;
+    private final ClientStats stats;
+    private final ProgramListeners program = new ProgramListeners();
+    private final WaitingCalls<ReplyListener> calls;
     private final OperatorCalls operator;
-    private final long messageTimeoutNs;
-    private final int maxOutstanding;
-    private final NanoClock nanoClock;
-    private final long connectTimeoutNs;
     private final CommandHead head = CommandHead.reusable();
 
     private UkehiClient(final ClientContext ctx, final boolean isSessionWanted)
     {
+        core = openCore(ctx, isSessionWanted);
+        settings = core.settings();
+        session = core.session();
+        life = session.lifecycle();
+        listeners = core.listeners();
+        pushes = core.pushes();
+        stats = new ClientStats(core.counts());
+        calls = new WaitingCalls<>(core, ClientExceptions.INSTANCE, others -> program.wrap(others, null));
+        operator = new OperatorCalls(core, calls);
+    }
+
+    /** @param ctx concluded here. */
+    static ClientCore openCore(final ClientContext ctx, final boolean isSessionWanted)
+    {
         ctx.conclude();
         try
         {
-            core = new ClientCore(ctx, isSessionWanted);
+            return new ClientCore(ctx.clientSettings(), ctx.linkSettings(), isSessionWanted);
         }
         catch (final RuntimeException ex)
         {
             throw new UkehiClientException("no media driver to talk to: " + ex.getMessage() +
                 ". Check the settings ukehi.client.embedded.driver and ukehi.client.aeron.dir", ex);
         }
-        core.pushes.absence(() -> Explanations.noLeader(core));
-        calls = new WaitingCalls(core);
-        operator = new OperatorCalls(core, ctx, calls);
-        messageTimeoutNs = ctx.messageTimeoutNs();
-        maxOutstanding = ctx.maxOutstanding();
-        nanoClock = ctx.nanoClock();
-        connectTimeoutNs = ctx.connectTimeoutNs();
     }
 
     /**
@@ -172,7 +186,7 @@ public final class UkehiClient implements AutoCloseable
                 return client;
             }
             client.calls.awaitMembers(
-                () -> client.core.isConnected() || client.core.transport.port.isReadOnly(), ctx.connectTimeoutNs());
+                () -> client.core.isConnected() || client.core.isReadOnly(), ctx.connectTimeoutNs());
             client.calls.checkMayWrite();
             return client;
         }
@@ -271,7 +285,7 @@ public final class UkehiClient implements AutoCloseable
     public long offer(final long number, final DirectBuffer buffer, final int offset, final int length)
     {
         core.checkThread();
-        checkNamed();
+        checkNamed(settings);
         return offer(head.number(number), buffer, offset, length);
     }
 
@@ -283,11 +297,11 @@ public final class UkehiClient implements AutoCloseable
         return core.offer(before, buffer, offset, length);
     }
 
-    private void checkNamed()
+    static void checkNamed(final ClientSettings settings)
     {
-        if (null == core.session.name)
+        if (null == settings.sender())
         {
-            throw Explanations.unnamed();
+            throw new IllegalStateException("only a sender numbers its commands: set a name with ClientContext.sender");
         }
     }
 
@@ -302,8 +316,8 @@ public final class UkehiClient implements AutoCloseable
      */
     public Sender sender()
     {
-        checkNamed();
-        return calls.awaitName(connectTimeoutNs);
+        checkNamed(settings);
+        return calls.awaitName(settings.connectTimeoutNs());
     }
 
     /**
@@ -316,12 +330,7 @@ public final class UkehiClient implements AutoCloseable
     public int flush()
     {
         core.checkThread();
-        final int count = core.flush();
-        if (count > 0)
-        {
-            core.transport.port.send();
-        }
-        return count;
+        return core.flushToNetwork();
     }
 
     /**
@@ -352,13 +361,14 @@ public final class UkehiClient implements AutoCloseable
         }
         try
         {
-            core.session.commands.unhandled.onCall();
-            final int workCount = core.poll(replyListener, queryListener, true);
-            core.listeners.rethrow();
+            core.onCall();
+            final int workCount = core.poll(program.wrap(replyListener, queryListener), true);
+            listeners.rethrow();
             return workCount;
         }
         finally
         {
+            program.wrap(null, null);
             core.release();
         }
     }
@@ -401,8 +411,8 @@ public final class UkehiClient implements AutoCloseable
             core.onOffer();
         }
         // Answers that wait for a poll are limited too. They must not hold back the reads that wait.
-        final boolean isUsable = !core.isClosed() && !core.clusters.isSplit();
-        return isUsable && core.listeners.keptAnswerCount() >= maxOutstanding ? BACK_PRESSURED :
+        final boolean isUsable = !core.isClosed() && !core.isSplit();
+        return isUsable && listeners.keptAnswerCount() >= settings.maxOutstanding() ? BACK_PRESSURED :
             core.offerQuery(consistency, maxLagNs, memberId, buffer, offset, length);
     }
 
@@ -446,7 +456,7 @@ public final class UkehiClient implements AutoCloseable
     public byte[] request(final byte[] command)
     {
         final ExpandableArrayBuffer reply = new ExpandableArrayBuffer();
-        return AsyncCalls.copy(reply, 0, request(new UnsafeBuffer(command), 0, command.length, reply));
+        return DirectBuffers.copyOf(reply, 0, request(new UnsafeBuffer(command), 0, command.length, reply));
     }
 
     /**
@@ -470,7 +480,7 @@ public final class UkehiClient implements AutoCloseable
      */
     public KeyedReply request(final RequestKey key, final byte[] command, final ReplyListener others)
     {
-        return calls.request(CommandHead.of(key), command, others).keyed();
+        return Results.keyed(calls.request(CommandHead.of(key), command, others));
     }
 
     /**
@@ -482,8 +492,8 @@ public final class UkehiClient implements AutoCloseable
      */
     public CommandReply request(final long number, final byte[] command)
     {
-        checkNamed();
-        return calls.request(CommandHead.of(number), command).command();
+        checkNamed(settings);
+        return Results.command(calls.request(CommandHead.of(number), command));
     }
 
     /**
@@ -496,7 +506,8 @@ public final class UkehiClient implements AutoCloseable
      */
     public Settlement settle(final RequestKey key, final Instant firstSentAt)
     {
-        return calls.request(CommandHead.settling(key, Objects.requireNonNull(firstSentAt)), new byte[0]).settlement();
+        return Results.settlement(
+            calls.request(CommandHead.settling(key, Objects.requireNonNull(firstSentAt)), new byte[0]));
     }
 
     /**
@@ -505,7 +516,7 @@ public final class UkehiClient implements AutoCloseable
      */
     public Settlement settle(final RequestKey key)
     {
-        return calls.request(CommandHead.settling(key, null), new byte[0]).settlement();
+        return Results.settlement(calls.request(CommandHead.settling(key, null), new byte[0]));
     }
 
     /**
@@ -533,7 +544,7 @@ public final class UkehiClient implements AutoCloseable
     public byte[] read(final ReadConsistency consistency, final byte[] query)
     {
         final ExpandableArrayBuffer answer = new ExpandableArrayBuffer();
-        return AsyncCalls.copy(answer, 0, read(consistency, new UnsafeBuffer(query), 0, query.length, answer));
+        return DirectBuffers.copyOf(answer, 0, read(consistency, new UnsafeBuffer(query), 0, query.length, answer));
     }
 
     /**
@@ -584,7 +595,7 @@ public final class UkehiClient implements AutoCloseable
         final ReplyListener others)
     {
         return calls.read(levelOf(consistency), consistency.maxLagNs(), memberId, buffer, offset, length, answer,
-            others, messageTimeoutNs);
+            others, settings.messageTimeoutNs());
     }
 
     /**
@@ -608,13 +619,13 @@ public final class UkehiClient implements AutoCloseable
     /** After a blocking read: the last log entry in the state that answered. */
     public long readIndex()
     {
-        return calls.readIndex;
+        return calls.readIndex();
     }
 
     /** After a blocking read: the member that answered. */
     public int readMemberId()
     {
-        return calls.readMemberId;
+        return calls.readMemberId();
     }
 
     /**
@@ -629,7 +640,7 @@ public final class UkehiClient implements AutoCloseable
      */
     public PushSubscription receive(final PushListener listener)
     {
-        return core.pushes.toSession(listener);
+        return pushes.toSession(listener);
     }
 
     /**
@@ -683,7 +694,7 @@ public final class UkehiClient implements AutoCloseable
             throw new IllegalArgumentException("a filter has 0 to " + max + " bytes, at an offset within 0.." + max +
                 ": " + filter.length + " bytes at " + filterOffset);
         }
-        return core.pushes.toTopic(topic, from, filterOffset, filter, listener);
+        return pushes.toTopic(topic, from, filterOffset, filter, listener);
     }
 
     private static void checkFrom(final long from)
@@ -873,8 +884,8 @@ public final class UkehiClient implements AutoCloseable
      */
     public AdminAnswer removeSender(final String name)
     {
-        final AdminAnswer answer = calls.request(CommandHead.removing(name), new byte[0]).removal(name);
-        return AdminOutcome.NO_SUCH_MEMBER == answer.outcome() && isStillListed(name) ? Ended.NOT_ADMIN : answer;
+        final AdminAnswer answer = Results.removal(calls.request(CommandHead.removing(name), new byte[0]), name);
+        return AdminOutcome.NO_SUCH_MEMBER == answer.outcome() && isStillListed(name) ? Results.NOT_ADMIN : answer;
     }
 
     /** The leader takes the name out of a removal if the client has lost the role admin during its session. */
@@ -882,8 +893,8 @@ public final class UkehiClient implements AutoCloseable
     {
         try
         {
-            return null != core.transport.port.keyProblems() &&
-                operator.senders(core.messageTimeoutNs).stream().anyMatch(sender -> name.equals(sender.name()));
+            return core.isSecured() &&
+                operator.senders(settings.messageTimeoutNs()).stream().anyMatch(sender -> name.equals(sender.name()));
         }
         catch (final ClientTimeoutException ignore)
         {
@@ -900,8 +911,8 @@ public final class UkehiClient implements AutoCloseable
      */
     public int groupCount(final Duration timeout)
     {
-        calls.awaitMembers(() -> core.groupCount >= 0, nanos(timeout));
-        return core.groupCount;
+        calls.awaitMembers(() -> core.groupCount() >= 0, nanos(timeout));
+        return core.groupCount();
     }
 
     /**
@@ -911,7 +922,7 @@ public final class UkehiClient implements AutoCloseable
      */
     public IdleStrategy idleStrategy()
     {
-        return core.idleStrategy;
+        return core.idleStrategy();
     }
 
     /** Id of the leader to which the client is connected, or -1. */
@@ -923,7 +934,7 @@ public final class UkehiClient implements AutoCloseable
     /** Highest term that a member has sent; 0 if none has. */
     public long term()
     {
-        return core.leader.term();
+        return core.leader().term();
     }
 
     public State state()
@@ -938,13 +949,13 @@ public final class UkehiClient implements AutoCloseable
      */
     public long sessionId()
     {
-        return core.session.life.ownedId();
+        return life.ownedId();
     }
 
     /** The clock of the client's timeouts. */
     public NanoClock nanoClock()
     {
-        return nanoClock;
+        return settings.nanoClock();
     }
 
     /**
@@ -953,25 +964,25 @@ public final class UkehiClient implements AutoCloseable
      */
     public long sessionTimeoutNs()
     {
-        return core.session.life.timeoutNs();
+        return life.timeoutNs();
     }
 
     /** Commands that were sent and have not ended. */
     public int outstandingCount()
     {
-        return core.outstandingCount();
+        return session.outstandingCount();
     }
 
     /** Longest command in bytes that the leader accepts. Without a leader it is the value of the last one. */
     public int maxCommandLength()
     {
-        return core.maxCommandLength;
+        return core.maxCommandLength();
     }
 
     /** The client's counts. */
     public ClientStats stats()
     {
-        return core.stats;
+        return stats;
     }
 
     /**
@@ -1154,7 +1165,8 @@ public final class UkehiClient implements AutoCloseable
         final MutableDirectBuffer reply,
         final ReplyListener others)
     {
-        return read(consistency, maxLagNs, memberId, buffer, offset, length, reply, others, messageTimeoutNs);
+        return read(
+            consistency, maxLagNs, memberId, buffer, offset, length, reply, others, settings.messageTimeoutNs());
     }
 
     /**

@@ -4,9 +4,9 @@ import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.internal.client.CommandHead;
+import io.ukehi.internal.client.OutcomeSink;
+import io.ukehi.internal.os.DirectBuffers;
 import io.ukehi.once.Sender;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -14,34 +14,67 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
 /**
  * The calls of {@link UkehiClient} that wait for a leader, a reply or an answer. Each advances its {@link ClientCall},
  * and polls the client in between. A command or a query that succeeds allocates nothing.
+ *
+ * @param <L> the type of the program's listener for other commands.
  */
-final class WaitingCalls
+final class WaitingCalls<L> implements OutcomeSink
 {
     private final ClientCore core;
     private final NanoClock clock;
     private final IdleStrategy idleStrategy;
-    private final ReplyListener replyListener = this::onReply;
-    private final QueryListener queryListener = this::onAnswer;
+    private final Listeners listeners;
+    private final Session session;
+    private final UnhandledReplies unhandled;
+    private final Exceptions exceptions;
+    private final Explanations explain;
+    private final Function<L, OutcomeSink> toSink;
     private final CommandCall command = new CommandCall(CommandCall.Limit.UNTIL_SENT);
     private final ReadCall query = new ReadCall();
     private boolean isWaiting;
-    private ReplyListener others;
+    private OutcomeSink others;
     private MutableDirectBuffer result;
     private int resultLength;
     private ReplyCode replyCode;
     private long replyIndex;
     private long replyToken;
-    long readIndex;
-    int readMemberId;
+    private long readIndex;
+    private int readMemberId;
 
-    WaitingCalls(final ClientCore core)
+    /** @param toSink called only while this thread has the client, and with null at the end of each call. */
+    WaitingCalls(final ClientCore core, final Exceptions exceptions, final Function<L, OutcomeSink> toSink)
     {
         this.core = core;
-        clock = core.clock;
-        idleStrategy = core.idleStrategy;
+        this.exceptions = exceptions;
+        this.toSink = toSink;
+        explain = new Explanations(core, exceptions);
+        clock = core.settings().nanoClock();
+        idleStrategy = core.idleStrategy();
+        listeners = core.listeners();
+        session = core.session();
+        unhandled = session.unhandled();
+    }
+
+    Explanations explanations()
+    {
+        return explain;
+    }
+
+    /** After a read: the last log entry in the state that answered. */
+    long readIndex()
+    {
+        return readIndex;
+    }
+
+    int readMemberId()
+    {
+        return readMemberId;
     }
 
     /** Polls once, and idles if there was no work. Returns false instead after the deadline or an interrupt. */
@@ -56,11 +89,11 @@ final class WaitingCalls
         {
             return false;
         }
-        final int workCount = core.poll(replyListener, queryListener, false);
+        final int workCount = core.poll(this, false);
         // A listener's exception must not leave the command outstanding: no later call could wait.
         if (!command.isSent())
         {
-            core.listeners.rethrow();
+            listeners.rethrow();
         }
         idleStrategy.idle(workCount);
         return true;
@@ -71,7 +104,7 @@ final class WaitingCalls
     {
         long nowNs = clock.nanoTime();
         call.begin(nowNs, timeoutNs);
-        call.start(core);
+        call.start(core, explain);
         while (!call.advance(nowNs))
         {
             if (!turn())
@@ -100,7 +133,7 @@ final class WaitingCalls
     {
         final boolean isSo = await(() ->
         {
-            throwIfAny(core.refusal());
+            throwIfAny(explain.refusal());
             return isDone.getAsBoolean();
         }, timeoutNs);
         if (!isSo)
@@ -110,7 +143,7 @@ final class WaitingCalls
         return isSo;
     }
 
-    private static void throwIfAny(final UkehiClientException refusal)
+    private static void throwIfAny(final RuntimeException refusal)
     {
         if (null != refusal)
         {
@@ -118,7 +151,7 @@ final class WaitingCalls
         }
     }
 
-    static void checkInterrupt(final String when)
+    void checkInterrupt(final String when)
     {
         if (Thread.currentThread().isInterrupted())
         {
@@ -126,14 +159,14 @@ final class WaitingCalls
         }
     }
 
-    private static UkehiClientException interrupted(final String when)
+    private RuntimeException interrupted(final String when)
     {
-        return new UkehiClientException("interrupted " + when + "; this call has changed nothing");
+        return exceptions.general("interrupted " + when + "; this call has changed nothing", null);
     }
 
     void checkMayWrite()
     {
-        throwIfAny(core.writeRefusal());
+        throwIfAny(explain.writeRefusal());
     }
 
     /** Waits for something that the members' answers to a Connect bring about. */
@@ -141,7 +174,7 @@ final class WaitingCalls
     {
         if (!call(() -> await(isDone, timeoutNs, "while looking for a leader")))
         {
-            throw Explanations.notConnected(core, timeoutNs);
+            throw explain.notConnected(timeoutNs);
         }
     }
 
@@ -152,17 +185,17 @@ final class WaitingCalls
     }
 
     /** @param listener for other commands that end meanwhile; null if none may be outstanding. */
-    Ended request(final CommandHead head, final byte[] bytes, final ReplyListener listener)
+    Ended request(final CommandHead head, final byte[] bytes, final L listener)
     {
         final ExpandableArrayBuffer reply = new ExpandableArrayBuffer();
         final int length = request(head, new UnsafeBuffer(bytes), 0, bytes.length, reply, listener);
-        return new Ended(replyCode, replyIndex, replyToken, AsyncCalls.copy(reply, 0, length));
+        return new Ended(replyCode, replyIndex, replyToken, DirectBuffers.copyOf(reply, 0, length));
     }
 
     /** Waits until the client has its sender's name, and the replies of earlier holders. */
     Sender awaitName(final long timeoutNs)
     {
-        final HeldName name = core.session.name;
+        final HeldName name = session.name();
         if (!name.isReady() && !name.isLost())
         {
             final NameCall call = new NameCall();
@@ -174,7 +207,7 @@ final class WaitingCalls
         }
         if (name.isLost())
         {
-            throw name.exception();
+            throw explain.nameLost();
         }
         return name;
     }
@@ -186,13 +219,13 @@ final class WaitingCalls
         final int offset,
         final int length,
         final MutableDirectBuffer reply,
-        final ReplyListener listener)
+        final L listener)
     {
         begin(reply, listener);
         try
         {
             catchUp();
-            if (!complete(command.wrap(head, buffer, offset, length), core.messageTimeoutNs))
+            if (!complete(command.wrap(head, buffer, offset, length), core.settings().messageTimeoutNs()))
             {
                 if (!command.isSent())
                 {
@@ -200,14 +233,16 @@ final class WaitingCalls
                 }
                 command.stopWaiting("interrupted while waiting for the reply", false);
             }
-            if (null != command.outcome)
+            // An exception of a client, from a call that a listener has made, would pass for this command's outcome.
+            // So it waits for the next call, which throws it before it sends.
+            if (null != command.code && !exceptions.isOfClient(listeners.failure()))
             {
-                core.listeners.rethrowAfterCommand();
+                listeners.rethrow();
             }
             command.throwIfFailed();
             if (ReplyCode.FAILED == replyCode)
             {
-                throw Explanations.rejected(replyCode, replyIndex);
+                throw exceptions.rejected(replyCode, replyIndex);
             }
             return fitting("the command is committed, but its reply");
         }
@@ -226,7 +261,7 @@ final class WaitingCalls
         final int offset,
         final int length,
         final MutableDirectBuffer answer,
-        final ReplyListener listener,
+        final L listener,
         final long timeoutNs)
     {
         begin(answer, listener);
@@ -246,9 +281,9 @@ final class WaitingCalls
         }
     }
 
-    private void onReply(
+    @Override
+    public void onReply(
         final long correlationId,
-        final Outcome newOutcome,
         final ReplyCode code,
         final long index,
         final long token,
@@ -258,8 +293,8 @@ final class WaitingCalls
     {
         if (correlationId == command.id)
         {
-            core.session.commands.unhandled.keepUntilNextCall();
-            command.outcome = newOutcome;
+            unhandled.keepUntilNextCall();
+            command.code = code;
             replyCode = code;
             replyIndex = index;
             replyToken = token;
@@ -271,11 +306,12 @@ final class WaitingCalls
         }
         else
         {
-            others.onReply(correlationId, newOutcome, code, index, token, buffer, offset, length);
+            others.onReply(correlationId, code, index, token, buffer, offset, length);
         }
     }
 
-    private void onAnswer(
+    @Override
+    public void onAnswer(
         final long correlationId,
         final QueryCode code,
         final int memberId,
@@ -286,7 +322,7 @@ final class WaitingCalls
     {
         if (correlationId != query.id)
         {
-            core.listeners.keepAnswer(correlationId, code, memberId, index, AsyncCalls.copy(buffer, offset, length));
+            listeners.keepAnswer(correlationId, code, memberId, index, DirectBuffers.copyOf(buffer, offset, length));
         }
         else if (query.onAnswer(code, buffer, offset, length))
         {
@@ -310,7 +346,7 @@ final class WaitingCalls
     {
         if (!result.isExpandable() && result.capacity() < resultLength)
         {
-            throw new ReplyTooLongException(
+            throw exceptions.replyTooLong(
                 what + " of " + resultLength + " bytes does not fit the buffer of " + result.capacity());
         }
         return resultLength;
@@ -342,32 +378,32 @@ final class WaitingCalls
     }
 
     /** Without a listener for other commands that end meanwhile, none may be outstanding. */
-    private void begin(final MutableDirectBuffer into, final ReplyListener listener)
+    private void begin(final MutableDirectBuffer into, final L listener)
     {
         if (!core.claim())
         {
             throw new IllegalStateException("a listener must not call a method of the client that polls or waits");
         }
-        if (null == listener && core.outstandingCount() > 0)
+        if (null == listener && session.outstandingCount() > 0)
         {
             core.release();
             throw new IllegalStateException("commands are outstanding, and no listener would receive their outcomes");
         }
-        core.session.commands.unhandled.onCall();
+        unhandled.onCall();
         isWaiting = true;
         result = into;
-        others = listener;
+        others = null == listener ? null : toSink.apply(listener);
     }
 
     /** Throws what a listener has thrown earlier, while that still means that this call has done nothing. */
     private void catchUp()
     {
         // Such a call fails without a poll, so a program that makes only these would never see the remedy.
-        if (core.clusters.isSplit() || null != core.transport.port.refusal())
+        if (core.isSplit() || null != core.refusalOfMembers())
         {
-            core.poll(replyListener, queryListener, false);
+            core.poll(this, false);
         }
-        core.listeners.rethrow();
+        listeners.rethrow();
     }
 
     private void end()
@@ -378,6 +414,7 @@ final class WaitingCalls
         isWaiting = false;
         result = null;
         others = null;
+        toSink.apply(null);
         idleStrategy.reset();
         core.release();
     }

@@ -108,7 +108,7 @@ public final class LogSubscriber implements AutoCloseable
         {
             throw new IllegalStateException("a listener must not poll the subscriber");
         }
-        if (isClosed || link.transport.port.isClosed())
+        if (isClosed || link.transport.port().isClosed())
         {
             throw new UkehiClientException("the subscriber is closed");
         }
@@ -145,7 +145,7 @@ public final class LogSubscriber implements AutoCloseable
 
     private boolean pollFor(final LogListener to, final long timeoutNs)
     {
-        final IdleStrategy idleStrategy = link.transport.port.idleStrategy();
+        final IdleStrategy idleStrategy = link.transport.port().idleStrategy();
         final long deadlineNs = clock.nanoTime() + timeoutNs;
         final long before = receiver.deliveredCount();
         try
@@ -199,8 +199,8 @@ public final class LogSubscriber implements AutoCloseable
     /** Returns the latest answer of each member as readable text, one line for each member. */
     public String describeMembers()
     {
-        return link.transport.members.describe(member -> member.remark) +
-            Objects.requireNonNullElse(link.transport.port.keyProblems(), "");
+        return link.transport.members().describe(member -> member.remark) +
+            Objects.requireNonNullElse(link.transport.port().keyProblems(), "");
     }
 
     /**

@@ -10,7 +10,7 @@ import io.ukehi.codecs.client.StreamDataDecoder;
 import io.ukehi.internal.client.ClientAccess;
 import io.ukehi.internal.client.ClientTransport;
 import io.ukehi.internal.client.ClusterIdentities;
-import io.ukehi.internal.client.LinkCounts;
+import io.ukehi.internal.client.ClientCounts;
 import io.ukehi.internal.client.Member;
 import io.ukehi.internal.client.Members;
 import io.ukehi.internal.client.ResponseHandler;
@@ -80,9 +80,9 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link
         sinceNs = clock.nanoTime();
         servedNs = sinceNs;
         transport = new ClientTransport(
-            ACCESS.linkSettings(ctx), ctx.clusterId(), ctx.groupId(), new LinkCounts(), this, sinceNs);
-        members = transport.members;
-        member = transport.firstMember;
+            ACCESS.linkSettings(ctx), ctx.clusterId(), ctx.groupId(), new ClientCounts(), this, sinceNs);
+        members = transport.members();
+        member = transport.firstMember();
     }
 
     /** Whether each other member has had its turn twice since data was received, or refused for good reasons. */
@@ -117,7 +117,7 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link
     /** Reads messages, and maintains the connection. Returns work done. */
     int poll()
     {
-        int workCount = transport.port.poll();
+        int workCount = transport.port().poll();
         final long nowNs = clock.nanoTime();
         servedNs = member.isOpen && isLeaderKnown ? nowNs : servedNs;
         workCount += transport.doWork(!member.isOpen, nowNs);
@@ -131,7 +131,7 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link
 
     private int connect(final long nowNs)
     {
-        if (!isAsked && transport.requests.connect(member, 1))
+        if (!isAsked && transport.requests().connect(member, 1))
         {
             isAsked = true;
             sinceNs = nowNs;
@@ -157,7 +157,7 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link
     {
         if (isAsked)
         {
-            transport.requests.close(member);
+            transport.requests().close(member);
         }
         isAsked = false;
         member.isOpen = false;
@@ -175,7 +175,7 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link
     public boolean send(
         final long id, final SourceKind source, final long position, final long credit, final DirectBuffer bytes)
     {
-        return transport.requests.subscribe(member, id, source, position, credit, bytes);
+        return transport.requests().subscribe(member, id, source, position, credit, bytes);
     }
 
     @Override
@@ -291,7 +291,7 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link
 
     void close()
     {
-        if (!transport.port.isClosed())
+        if (!transport.port().isClosed())
         {
             disconnect(clock.nanoTime());
         }

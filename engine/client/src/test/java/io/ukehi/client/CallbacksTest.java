@@ -34,7 +34,8 @@ class CallbacksTest
 
     private void open(final int timeoutS, final CallbackThreads threads)
     {
-        callbacks = new Callbacks(reports::add, freed::addAndGet, SECONDS.toNanos(timeoutS), threads);
+        callbacks = new Callbacks(
+            reports::add, ClientExceptions.INSTANCE, freed::addAndGet, SECONDS.toNanos(timeoutS), threads);
         nowNs = System.nanoTime();
     }
 

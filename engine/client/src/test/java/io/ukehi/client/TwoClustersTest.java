@@ -188,7 +188,7 @@ class TwoClustersTest
             {
                 // Time passes only while the search needs it, so that a slow machine uses none of the second.
                 nowNs[0] += 0 == cluster.node(2).connectCount ? MILLISECONDS.toNanos(1) : 0;
-                return client.core.leader.isFound();
+                return client.core.leader().isFound();
             });
             // A pause of the program is no time for members to answer.
             nowNs[0] += SECONDS.toNanos(5);
@@ -281,7 +281,7 @@ class TwoClustersTest
         cluster.node(2).tellMembers(1, endpoints + "," + cluster.endpoint(3));
         cluster.node(2).tellMembers(2, endpoints);
         lead(3, OTHER);
-        cluster.await(client, ends, "the members", () -> 3 == client.core.members.count());
+        cluster.await(client, ends, "the members", () -> 3 == client.core.members().count());
         cluster.node(1).follow(-1, 6);
         cluster.node(2).follow(-1, 6);
         cluster.node(2).redirect();
@@ -304,7 +304,7 @@ class TwoClustersTest
         lead(3, OTHER);
         final UkehiClient client = UkehiClient.open(cluster.context().endpoints(cluster.endpoint(1)));
         cluster.clients.add(client);
-        cluster.await(client, ends, "the first answer", () -> client.core.members.all()[0].isOpen);
+        cluster.await(client, ends, "the first answer", () -> client.core.members().all()[0].isOpen);
         cluster.node(1).tellMembers(1, cluster.endpoint(1) + "," + cluster.endpoint(2) + "," + cluster.endpoint(3));
 
         cluster.await(client, ends, "the search",
@@ -313,7 +313,7 @@ class TwoClustersTest
 
         cluster.node(1).identity = ONE;
         lead(2, ONE);
-        cluster.await(client, ends, "two identities", () -> client.core.clusters.isSplit());
+        cluster.await(client, ends, "two identities", () -> client.core.clusters().isSplit());
         cluster.node(1).tellMembers(2, cluster.endpoint(1) + "," + cluster.endpoint(2));
         cluster.await(client, ends, "a session", () -> cluster.node(2).openCount > 0);
         assertEquals(0, cluster.node(3).openCount);
@@ -329,7 +329,7 @@ class TwoClustersTest
         if (isRemovalKnown)
         {
             cluster.node(1).tellMembers(2, cluster.endpoint(1) + "," + cluster.endpoint(2));
-            cluster.await(client, ends, "the removal", () -> !client.core.members.withId(3).isExpected);
+            cluster.await(client, ends, "the removal", () -> !client.core.members().withId(3).isExpected);
         }
 
         lead(reusedId, 0);
@@ -360,7 +360,7 @@ class TwoClustersTest
     {
         final UkehiClient client = cluster.connect(cluster.context().endpoints(cluster.endpoint(2)));
         cluster.node(2).tellMembers(1, cluster.endpoint(1) + "," + cluster.endpoint(2) + "," + cluster.endpoint(3));
-        cluster.await(client, ends, "the members", () -> 3 == client.core.members.count());
+        cluster.await(client, ends, "the members", () -> 3 == client.core.members().count());
 
         cluster.lead(3, 1);
         for (final FakeNode node : cluster.nodes)
@@ -382,11 +382,11 @@ class TwoClustersTest
         cluster.node(1).redirect();
         cluster.node(1).tellMembers(2, cluster.endpoint(1) + "," + cluster.endpoint(2));
         final List<QueryCode> codes = new ArrayList<>();
-        while (client.core.clusters.isUnbound() && !Thread.currentThread().isInterrupted())
+        while (client.core.clusters().isUnbound() && !Thread.currentThread().isInterrupted())
         {
             cluster.idle(client.poll(ends, (id, code, member, index, bytes, offset, length) -> codes.add(code)));
         }
-        assertFalse(client.core.leader.isFound());
+        assertFalse(client.core.leader().isFound());
         assertEquals(List.of(QueryCode.NULL_VAL), codes, "the client would drop the answer, so the query ends at once");
     }
 
@@ -431,7 +431,7 @@ class TwoClustersTest
         lead(3, 0);
         final UkehiClient client = UkehiClient.open(cluster.context().endpoints(cluster.endpoint(1)));
         cluster.clients.add(client);
-        cluster.await(client, ends, "the first answer", () -> client.core.members.all()[0].isOpen);
+        cluster.await(client, ends, "the first answer", () -> client.core.members().all()[0].isOpen);
         cluster.node(1).tellMembers(1, cluster.endpoint(1) + "," + cluster.endpoint(2) + "," + cluster.endpoint(3));
         cluster.await(client, ends, "a session", () -> client.sessionId() > 0);
         cluster.node(3).queryHandler = (node, id, bytes, offset, length) ->
@@ -452,10 +452,10 @@ class TwoClustersTest
         }
         final UkehiClient client = UkehiClient.open(cluster.context().endpoints(cluster.endpoint(1)));
         cluster.clients.add(client);
-        cluster.await(client, ends, "the first answer", () -> client.core.members.all()[0].isOpen);
+        cluster.await(client, ends, "the first answer", () -> client.core.members().all()[0].isOpen);
         cluster.node(1).tellMembers(1, cluster.endpoint(1) + "," + cluster.endpoint(2) + "," + cluster.endpoint(3));
         cluster.await(client, ends, "the identity",
-            () -> null != client.core.members.withId(3) && ONE == client.core.members.withId(3).identity);
+            () -> null != client.core.members().withId(3) && ONE == client.core.members().withId(3).identity);
         return client;
     }
 }

@@ -66,15 +66,15 @@ class AeronClientPortTest implements ResponseHandler
             .members("2=[::1]:" + ports[0] + ":" + ports[1]).segmentLength(2 * 1024 * 1024)
             .stateMachine(new KvStateMachine()));
             ClientTransport transport = new ClientTransport(ACCESS.linkSettings(ctx),
-                ctx.clusterId(), ctx.groupId(), new LinkCounts(), this, System.nanoTime()))
+                ctx.clusterId(), ctx.groupId(), new ClientCounts(), this, System.nanoTime()))
         {
-            transport.members.onReport(0, 1, "2=[::1]:" + ports[1], System.nanoTime());
+            transport.members().onReport(0, 1, "2=[::1]:" + ports[1], System.nanoTime());
 
             await(() ->
             {
-                transport.port.poll();
+                transport.port().poll();
                 transport.doWork(false, System.nanoTime());
-                transport.requests.connect(transport.members.withId(2), 1);
+                transport.requests().connect(transport.members().withId(2), 1);
                 return 0 != answeringId;
             });
             assertEquals(node.context().memberId(), answeringId);

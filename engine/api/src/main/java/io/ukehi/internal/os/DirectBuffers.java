@@ -28,4 +28,13 @@ public final class DirectBuffers
         buffer.wrap(0, 0);
         BufferUtil.free(memory);
     }
+
+    /** A copy of a range of any buffer. It checks the range first, so that a wrong length allocates nothing. */
+    public static byte[] copyOf(final DirectBuffer buffer, final int offset, final int length)
+    {
+        buffer.boundsCheck(offset, length);
+        final byte[] bytes = new byte[length];
+        buffer.getBytes(offset, bytes);
+        return bytes;
+    }
 }

@@ -16,11 +16,10 @@ public final class ClientTransport implements AutoCloseable
     /** Interval between checks of this machine's address while no member is heard. */
     private static final long ADDRESS_CHECK_NS = TimeUnit.SECONDS.toNanos(1);
 
-    public final ClientPort port;
-    public final Members members;
-    /** Clients begin with different members, so that they do not flood one of them. */
-    public final Member firstMember;
-    public final RequestPublisher requests;
+    private final ClientPort port;
+    private final Members members;
+    private final Member firstMember;
+    private final RequestPublisher requests;
     private final ResponseHandler handler;
     private final ResponseAdapter adapter;
     private final MessageAssembler assembler;
@@ -33,7 +32,7 @@ public final class ClientTransport implements AutoCloseable
         final LinkSettings ctx,
         final long clusterId,
         final int groupId,
-        final LinkCounts dropped,
+        final ClientCounts dropped,
         final ResponseHandler handler,
         final long nowNs)
     {
@@ -50,6 +49,27 @@ public final class ClientTransport implements AutoCloseable
         streams = new Member.Streams(port, pool, ctx.termLength());
         firstMember = members.all()[(int)(port.randomId() % members.count())];
         chooseClientId();
+    }
+
+    public ClientPort port()
+    {
+        return port;
+    }
+
+    public Members members()
+    {
+        return members;
+    }
+
+    /** Clients begin with different members, so that they do not flood one of them. */
+    public Member firstMember()
+    {
+        return firstMember;
+    }
+
+    public RequestPublisher requests()
+    {
+        return requests;
     }
 
     /** Gives the client another name at the nodes. Later messages to the old one are dropped. */

@@ -28,12 +28,6 @@ public final class LeaderFinder
     /** No member. */
     public static final int NONE = -1;
 
-    /** Members answer, but none of them leads. */
-    public static final long NO_LEADER = -8;
-
-    /** The leader takes no further client. */
-    public static final long SESSION_LIMIT = -7;
-
     /** Sends a Connect. */
     public interface Connector
     {
@@ -92,7 +86,7 @@ public final class LeaderFinder
 
     /**
      * The result for callers, by the members' answers since the search began: {@link Publication#NOT_CONNECTED} if
-     * nothing, {@link #NO_LEADER} or {@link #SESSION_LIMIT}.
+     * nothing, {@link ResultCodes#NO_LEADER} or {@link ResultCodes#SESSION_LIMIT}.
      */
     public long absence()
     {
@@ -168,7 +162,7 @@ public final class LeaderFinder
             // The term of a node without a cluster has nothing to do with the terms of the cluster.
             term = Math.max(term, newTerm);
         }
-        absence = ConnectCode.SESSION_LIMIT == code ? SESSION_LIMIT : NO_LEADER;
+        absence = ConnectCode.SESSION_LIMIT == code ? ResultCodes.SESSION_LIMIT : ResultCodes.NO_LEADER;
         // Only the answer to the last Connect is followed: two contradictory ones would double the number of Connects.
         if (ConnectCode.REDIRECT == code && correlationId == lastCorrelationId && NONE == leader &&
             NONE != likely && likely != from && redirects < memberCount)

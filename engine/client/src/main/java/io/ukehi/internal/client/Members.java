@@ -18,6 +18,9 @@ import java.util.stream.LongStream;
  */
 public final class Members
 {
+    /** In place of a member's id. */
+    public static final int ANY = 0;
+
     /** A request names its member in these lowest bits of its correlation id. */
     private static final int INDEX_BITS = 16;
 

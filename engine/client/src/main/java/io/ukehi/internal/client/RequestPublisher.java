@@ -157,7 +157,7 @@ public final class RequestPublisher
         to.isConnecting = true;
         connect.wrapAndApplyHeader(buffer, 0, header)
             .correlationId(Members.correlationId(to, number))
-            .responseStreamId(transport.port.responseStreamId(to.endpoint))
+            .responseStreamId(transport.port().responseStreamId(to.endpoint))
             .endpointCount(endpointCount)
             .takesParts((short)1)
             .responseChannel(channel);
@@ -173,7 +173,7 @@ public final class RequestPublisher
         }
         statusRequest.wrapAndApplyHeader(buffer, 0, header)
             .correlationId(Members.correlationId(to, ++lastStatusId))
-            .responseStreamId(transport.port.responseStreamId(to.endpoint))
+            .responseStreamId(transport.port().responseStreamId(to.endpoint))
             .responseChannel(channel);
         return send(to, statusRequest.limit()) > 0;
     }
@@ -197,7 +197,7 @@ public final class RequestPublisher
             .holderId(holderId)
             .expectedHolderId(expectedHolderId)
             .firstWanted(firstWanted)
-            .name(name + " " + transport.port.processName());
+            .name(name + " " + transport.port().processName());
         send(to, openSender.limit());
     }
 
@@ -247,12 +247,12 @@ public final class RequestPublisher
     {
         if (Publication.NOT_CONNECTED != result)
         {
-            transport.port.onWork();
+            transport.port().onWork();
         }
         if (Publication.BACK_PRESSURED == result)
         {
             // Short term buffers fill quickly, and a caller that only repeats its offer must still make progress.
-            transport.port.send();
+            transport.port().send();
         }
         return result;
     }

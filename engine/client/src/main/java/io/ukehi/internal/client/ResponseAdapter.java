@@ -49,14 +49,14 @@ public final class ResponseAdapter
     private final MembersDecoder members = new MembersDecoder();
     private final StatusReplyDecoder statusReply = new StatusReplyDecoder();
     private long clientId;
-    private final LinkCounts stats;
+    private final ClientCounts stats;
     private final ResponseHandler handler;
 
     public ResponseAdapter(
         final long clusterId,
         final int groupId,
         final long clientId,
-        final LinkCounts stats,
+        final ClientCounts stats,
         final ResponseHandler handler)
     {
         this.envelope = new Envelope(

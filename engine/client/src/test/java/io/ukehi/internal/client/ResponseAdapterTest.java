@@ -29,7 +29,7 @@ class ResponseAdapterTest implements ResponseHandler
     private static final int AT = 32;
     private static final int LATER = MessageHeaderEncoder.SCHEMA_VERSION + 1;
 
-    private final LinkCounts stats = new LinkCounts();
+    private final ClientCounts stats = new ClientCounts();
     private final ResponseAdapter adapter = new ResponseAdapter(7, 3, 99, stats, this);
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[256]);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
