@@ -1,6 +1,7 @@
 package io.ukehi;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
@@ -23,6 +24,7 @@ import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.aeron.Aeron;
 import io.ukehi.example.Manual;
+import io.ukehi.internal.client.link.Member;
 import io.ukehi.internal.events.ErrorPrinter;
 import io.ukehi.internal.events.EventLine;
 import io.ukehi.internal.report.EventHistory;
@@ -123,8 +125,7 @@ class ArchitectureTest
             "internal.report internal.thread internal.shm', 'agrona aeron'",
         "internal.client,       'once push codecs.client codecs.entry internal.aeron internal.connection " +
             "internal.events internal.shm internal.thread', 'agrona aeron'",
-        "client,                'once push raft codecs.client internal.client internal.aeron internal.thread', " +
-            "'agrona aeron'",
+        "client,                'once push raft codecs.client internal.client internal.aeron', 'agrona aeron'",
         "tap,                   'client codecs.client internal.client push statemachine', 'agrona aeron'",
         "partition,             'client', 'agrona'",
         "internal.transport,    'statemachine internal.aeron internal.connection internal.raft " +
@@ -194,6 +195,31 @@ class ArchitectureTest
         }
         classes().that().resideInAPackage(packageOf(part))
             .should().onlyDependOnClassesThat().resideInAnyPackage(packages.toArray(String[]::new))
+            .check(ENGINE);
+    }
+
+    /** A part may also use the package that contains all parts, and changes another part only through its methods. */
+    @ParameterizedTest(name = "{0} may use only [{1}]")
+    @CsvSource({
+        "link,    ''",
+        "leader,  link",
+        "session, link leader",
+        "reads,   link leader",
+        "cycle,   link leader session reads",
+        "calls,   link leader session reads cycle", })
+    void shouldLetAPartOfTheClientUseOnlyThoseBelow(final String part, final String below)
+    {
+        final String own = BASE + ".internal.client." + part;
+        final DescribedPredicate<JavaClass> others =
+            resideInAPackage(BASE + ".internal.client.*").and(not(resideInAPackage(own)));
+        final String[] allowed = Stream.of(below.split(" ")).map(name -> BASE + ".internal.client." + name)
+            .toArray(String[]::new);
+        noClasses().that().resideInAPackage(own)
+            .should().dependOnClassesThat(others.and(not(resideInAnyPackage(allowed))))
+            .orShould().accessFieldWhere(describe("a field of another part is used, other than what a Member has said",
+                access -> others.test(access.getTargetOwner()) &&
+                !access.getTargetOwner().isEquivalentTo(Member.class) &&
+                !access.getTarget().resolveMember().orElseThrow().getModifiers().contains(JavaModifier.STATIC)))
             .check(ENGINE);
     }
 

@@ -1,5 +1,11 @@
 package io.ukehi.client;
 
+import io.ukehi.internal.client.calls.Admission;
+import io.ukehi.internal.client.calls.AsyncCalls;
+import io.ukehi.internal.client.calls.MessageQueue;
+import io.ukehi.internal.client.calls.Runner;
+import io.ukehi.internal.client.cycle.ClientCore;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -25,7 +25,8 @@ final class BudgetMutants
             new Mutant("a member releases a reply that its client has not confirmed", 73,
                 "internal/replica/SessionGate",
                 "Math.min(firstUnanswered, session.lastSequence() + 1)", "session.lastSequence() + 1"),
-            new Mutant("a client keeps a grown stream that its member no longer takes", 74, "internal/client/Member",
+            new Mutant("a client keeps a grown stream that its member no longer takes", 74,
+                "internal/client/link/Member",
                 "> leastTermLength && hasGone())", "> leastTermLength && needsLongTerms && hasGone())"));
     }
 }

@@ -2,16 +2,17 @@ package io.ukehi.sim;
 
 import io.ukehi.codecs.client.ConnectReplyDecoder;
 import io.ukehi.codecs.client.MessageHeaderDecoder;
-import io.ukehi.internal.client.ClientEndpoint;
-import io.ukehi.internal.client.ClientPort;
-import io.ukehi.internal.client.LinkSettings;
+import io.ukehi.internal.client.link.ClientEndpoint;
+import io.ukehi.internal.client.link.ClientPort;
+import io.ukehi.internal.client.link.LinkSettings;
 import io.ukehi.internal.connection.FragmentReceiver;
 import io.ukehi.internal.connection.Outlet;
 import io.ukehi.internal.connection.TermLengths;
-import java.util.ArrayList;
-import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
+
+import java.util.ArrayList;
+import java.util.List;
 
 /** The machine of a {@link User}: its clock, its address, its links to the members, and the port of its client. */
 final class ClientHost

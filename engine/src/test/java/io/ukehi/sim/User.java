@@ -3,9 +3,13 @@ package io.ukehi.sim;
 import io.ukehi.check.History;
 import io.ukehi.client.AsyncClient;
 import io.ukehi.client.ClientContext;
-import io.ukehi.internal.client.ClientAccess;
-import io.ukehi.internal.client.ClientEndpoint;
+import io.ukehi.internal.client.link.ClientAccess;
+import io.ukehi.internal.client.link.ClientEndpoint;
 import io.ukehi.internal.raft.Configuration;
+import org.agrona.LangUtil;
+import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.UnsafeBuffer;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -13,9 +17,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.stream.Collectors;
-import org.agrona.LangUtil;
-import org.agrona.concurrent.IdleStrategy;
-import org.agrona.concurrent.UnsafeBuffer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -8,7 +8,7 @@ import io.ukehi.bridge.ServiceBridge;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.cli.load.EchoClient;
 import io.ukehi.internal.cli.load.EchoListener;
-import io.ukehi.internal.client.Member;
+import io.ukehi.internal.client.link.Member;
 import io.ukehi.node.UkehiNode;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;

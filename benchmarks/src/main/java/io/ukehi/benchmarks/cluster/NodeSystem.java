@@ -2,8 +2,9 @@ package io.ukehi.benchmarks.cluster;
 
 import io.ukehi.benchmarks.Launcher;
 import io.ukehi.internal.cli.load.EchoClient;
-import io.ukehi.internal.client.Member;
+import io.ukehi.internal.client.link.Member;
 import io.ukehi.node.NodeContext;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

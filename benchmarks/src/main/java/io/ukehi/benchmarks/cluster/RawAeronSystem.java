@@ -7,12 +7,13 @@ import io.aeron.logbuffer.FragmentHandler;
 import io.aeron.logbuffer.Header;
 import io.ukehi.internal.cli.load.EchoClient;
 import io.ukehi.internal.cli.load.EchoListener;
-import io.ukehi.internal.client.Member;
-import java.nio.ByteOrder;
+import io.ukehi.internal.client.link.Member;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentRunner;
+
+import java.nio.ByteOrder;
 
 /**
  * The floor: one thread that sends back over Aeron UDP what it gets. It has no log, no second member and no checksum,

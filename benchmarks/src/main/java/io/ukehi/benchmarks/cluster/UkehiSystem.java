@@ -6,7 +6,7 @@ import io.ukehi.internal.cli.load.EchoClient;
 import io.ukehi.internal.cli.load.EchoListener;
 import io.ukehi.internal.cli.load.EchoStateMachine;
 import io.ukehi.internal.cli.load.LoadClient;
-import io.ukehi.internal.client.Member;
+import io.ukehi.internal.client.link.Member;
 import io.ukehi.internal.security.Authority;
 import io.ukehi.internal.storage.StorageAccess;
 import io.ukehi.log.WriteMode;
@@ -17,6 +17,10 @@ import io.ukehi.raft.ReadConsistency.Level;
 import io.ukehi.statemachine.ClientIdentity;
 import io.ukehi.statemachine.ClientIdentity.Role;
 import io.ukehi.tap.LogSubscriber;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.IdleStrategy;
+
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -26,9 +30,6 @@ import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.TimeUnit;
-import org.agrona.CloseHelper;
-import org.agrona.DirectBuffer;
-import org.agrona.concurrent.IdleStrategy;
 
 /**
  * Ukehi, as an application embeds it.

@@ -11,7 +11,7 @@ import io.ukehi.client.Outcome;
 import io.ukehi.client.ReplyListener;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.codecs.client.ReplyCode;
-import io.ukehi.internal.client.PushReceiver;
+import io.ukehi.internal.client.reads.PushReceiver;
 import io.ukehi.push.PushListener;
 import org.agrona.DirectBuffer;
 

@@ -1,8 +1,12 @@
 package io.ukehi.client;
 
 import io.ukehi.internal.client.ClientSettings;
-import io.ukehi.internal.client.CommandHead;
-import io.ukehi.internal.client.PushSubscriptions;
+import io.ukehi.internal.client.calls.Admission;
+import io.ukehi.internal.client.calls.ClientThreads;
+import io.ukehi.internal.client.calls.Runner;
+import io.ukehi.internal.client.calls.Submitter;
+import io.ukehi.internal.client.reads.PushSubscriptions;
+import io.ukehi.internal.client.session.CommandHead;
 import io.ukehi.internal.os.DirectBuffers;
 import io.ukehi.once.KeyedReply;
 import io.ukehi.once.RequestKey;

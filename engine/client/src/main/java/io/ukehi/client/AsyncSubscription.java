@@ -1,5 +1,6 @@
 package io.ukehi.client;
 
+import io.ukehi.internal.client.calls.MessageQueue;
 import io.ukehi.push.MessageListener;
 import io.ukehi.push.Position;
 import io.ukehi.push.PushSubscription;

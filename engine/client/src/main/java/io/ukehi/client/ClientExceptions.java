@@ -2,9 +2,10 @@ package io.ukehi.client;
 
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
+import io.ukehi.internal.client.calls.Exceptions;
 
 /** Gives the parts of the client the exceptions of the API. */
-enum ClientExceptions implements Exceptions
+public enum ClientExceptions implements Exceptions
 {
     INSTANCE;
 

@@ -4,8 +4,13 @@ import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.codecs.client.AdminOperation;
 import io.ukehi.codecs.client.Availability;
 import io.ukehi.internal.client.ClientSettings;
-import io.ukehi.internal.client.Member;
-import io.ukehi.internal.client.Members;
+import io.ukehi.internal.client.calls.Explanations;
+import io.ukehi.internal.client.calls.WaitingCalls;
+import io.ukehi.internal.client.cycle.ClientCore;
+import io.ukehi.internal.client.leader.LeaderLink;
+import io.ukehi.internal.client.link.Member;
+import io.ukehi.internal.client.link.Members;
+import io.ukehi.internal.client.reads.OperatorRequests;
 import io.ukehi.raft.AdminOutcome;
 import org.agrona.concurrent.NanoClock;
 

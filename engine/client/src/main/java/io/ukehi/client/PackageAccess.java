@@ -1,8 +1,9 @@
 package io.ukehi.client;
 
-import io.ukehi.internal.client.ClientAccess;
-import io.ukehi.internal.client.ClientPort;
-import io.ukehi.internal.client.LinkSettings;
+import io.ukehi.internal.client.link.ClientAccess;
+import io.ukehi.internal.client.link.ClientPort;
+import io.ukehi.internal.client.link.LinkSettings;
+
 import java.util.function.BooleanSupplier;
 
 /** Passes the calls of other packages to the methods of this one. */

@@ -3,6 +3,7 @@ package io.ukehi.client;
 import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.codecs.client.SenderCode;
+import io.ukehi.internal.client.calls.Ended;
 import io.ukehi.once.KeyedReply;
 import io.ukehi.once.Settlement;
 

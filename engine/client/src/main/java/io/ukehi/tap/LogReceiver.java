@@ -3,14 +3,15 @@ package io.ukehi.tap;
 import io.ukehi.client.UkehiClientException;
 import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StreamCode;
-import io.ukehi.internal.client.StreamReceiver;
+import io.ukehi.internal.client.reads.StreamReceiver;
 import io.ukehi.push.Position;
 import io.ukehi.statemachine.SnapshotLoader;
-import java.nio.ByteOrder;
-import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.LangUtil;
 import org.agrona.concurrent.NanoClock;
+
+import java.nio.ByteOrder;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A {@link LogSubscriber} without its network: knows the position, subscribes to the log or a snapshot at the connected

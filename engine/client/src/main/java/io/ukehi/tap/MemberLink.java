@@ -7,18 +7,19 @@ import io.ukehi.codecs.client.ConnectReplyDecoder;
 import io.ukehi.codecs.client.RedirectDecoder;
 import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StreamDataDecoder;
-import io.ukehi.internal.client.ClientAccess;
-import io.ukehi.internal.client.ClientTransport;
-import io.ukehi.internal.client.ClusterIdentities;
 import io.ukehi.internal.client.ClientCounts;
-import io.ukehi.internal.client.Member;
-import io.ukehi.internal.client.Members;
-import io.ukehi.internal.client.ResponseHandler;
+import io.ukehi.internal.client.link.ClientAccess;
+import io.ukehi.internal.client.link.ClientTransport;
+import io.ukehi.internal.client.link.ClusterIdentities;
+import io.ukehi.internal.client.link.Member;
+import io.ukehi.internal.client.link.Members;
+import io.ukehi.internal.client.link.ResponseHandler;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.NanoClock;
+
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.concurrent.TimeUnit;
-import org.agrona.DirectBuffer;
-import org.agrona.concurrent.NanoClock;
 
 /**
  * A subscriber's connection to one member of its list. If that member is silent, refuses, or cannot be reached, the

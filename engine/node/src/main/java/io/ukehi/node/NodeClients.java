@@ -2,9 +2,11 @@ package io.ukehi.node;
 
 import io.ukehi.client.AsyncClient;
 import io.ukehi.client.ClientContext;
-import io.ukehi.internal.client.ClientAccess;
-import io.ukehi.internal.client.ClientEndpoint;
-import io.ukehi.internal.client.ClientErrors;
+import io.ukehi.internal.client.link.ClientAccess;
+import io.ukehi.internal.client.link.ClientEndpoint;
+import io.ukehi.internal.client.link.ClientErrors;
+import org.agrona.ErrorHandler;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -12,7 +14,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.agrona.ErrorHandler;
 
 /**
  * The clients that a node has opened for its program. They are guests of the node's media driver: they reach this

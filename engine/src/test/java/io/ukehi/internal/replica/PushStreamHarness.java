@@ -5,13 +5,14 @@ import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.codecs.client.StreamDataDecoder;
 import io.ukehi.codecs.client.StreamDataEncoder;
 import io.ukehi.internal.bounded.BufferPool;
-import io.ukehi.internal.client.PushSubscriptions;
+import io.ukehi.internal.client.reads.PushSubscriptions;
 import io.ukehi.internal.statemachine.Decider;
 import io.ukehi.push.PushListener;
-import java.util.ArrayList;
-import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import java.util.ArrayList;
+import java.util.List;
 
 /** A replica and a client that receives its messages, over a link that a test may spoil. */
 abstract class PushStreamHarness extends PushHarness implements StreamSink

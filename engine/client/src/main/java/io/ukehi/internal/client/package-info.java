@@ -1,2 +1,2 @@
-/** A client's side of the network: the media driver, the connections to members, and the messages. */
+/** What all parts of the client share: settings, result codes, counters and the listeners of a poll. */
 package io.ukehi.internal.client;

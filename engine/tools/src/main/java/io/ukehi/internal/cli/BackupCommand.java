@@ -5,13 +5,21 @@ import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.backup.BackupFile;
 import io.ukehi.internal.cli.common.ClusterCommand;
 import io.ukehi.internal.cli.common.Output;
-import io.ukehi.internal.client.ClusterIdentities;
+import io.ukehi.internal.client.link.ClusterIdentities;
 import io.ukehi.internal.http.HttpToken;
 import io.ukehi.internal.os.OutputFile;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.node.NodeContext;
 import io.ukehi.raft.MemberState;
+import org.agrona.Strings;
+import org.json.JSONObject;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
+
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,13 +32,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.agrona.Strings;
-import org.json.JSONObject;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
-import picocli.CommandLine.TypeConversionException;
 
 /** {@code ukehi backup FILE}: stores the cluster's state at one index, while the cluster goes on serving commands. */
 @Command(

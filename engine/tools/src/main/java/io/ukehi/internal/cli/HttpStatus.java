@@ -11,11 +11,13 @@ import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.internal.cli.common.ClusterOptions;
 import io.ukehi.internal.cli.common.LocalMember;
 import io.ukehi.internal.cli.common.Output;
-import io.ukehi.internal.client.ClientEndpoint;
-import io.ukehi.internal.client.ClusterIdentities;
+import io.ukehi.internal.client.link.ClientEndpoint;
+import io.ukehi.internal.client.link.ClusterIdentities;
 import io.ukehi.internal.http.StatusRequest;
 import io.ukehi.internal.settings.KeyRoom;
 import io.ukehi.raft.MemberState;
+import org.json.JSONObject;
+
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -28,7 +30,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.json.JSONObject;
 
 /**
  * Asks the members' HTTP endpoints for their status. An endpoint has the number of the client port, unless it is set to

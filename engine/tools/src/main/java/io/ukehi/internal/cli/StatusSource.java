@@ -9,9 +9,11 @@ import io.ukehi.client.MemberStatus;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.client.UkehiClientException;
 import io.ukehi.internal.cli.common.ClusterOptions;
-import io.ukehi.internal.client.ClusterIdentities;
+import io.ukehi.internal.client.link.ClusterIdentities;
 import io.ukehi.internal.http.ClusterTimeText;
 import io.ukehi.raft.MemberState;
+import org.agrona.CloseHelper;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -20,7 +22,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.agrona.CloseHelper;
 
 /** Asks all members for their status: over HTTP if all answer there, because a client takes longer to open. */
 final class StatusSource implements AutoCloseable

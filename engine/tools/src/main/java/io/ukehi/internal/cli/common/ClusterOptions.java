@@ -3,23 +3,24 @@ package io.ukehi.internal.cli.common;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.ClientTimeoutException;
 import io.ukehi.client.UkehiClient;
-import io.ukehi.internal.client.ClientEndpoint;
-import io.ukehi.internal.client.ClientErrors;
+import io.ukehi.internal.client.link.ClientEndpoint;
+import io.ukehi.internal.client.link.ClientErrors;
 import io.ukehi.internal.events.EventLine;
 import io.ukehi.internal.settings.Settings;
 import io.ukehi.internal.settings.TypedText;
 import io.ukehi.kv.KvClient;
 import io.ukehi.partition.GroupClients;
 import io.ukehi.partition.KeyRouter;
+import org.agrona.Strings;
+import org.agrona.concurrent.UnsafeBuffer;
+import picocli.CommandLine.Option;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToIntBiFunction;
 import java.util.stream.IntStream;
-import org.agrona.Strings;
-import org.agrona.concurrent.UnsafeBuffer;
-import picocli.CommandLine.Option;
 
 /** How commands that talk to a cluster find it, and the group of a key. The cluster says how many groups it has. */
 public final class ClusterOptions

@@ -1,7 +1,7 @@
 package io.ukehi.internal.cli.common;
 
 import io.ukehi.client.ClientContext;
-import io.ukehi.internal.client.ClientEndpoint;
+import io.ukehi.internal.client.link.ClientEndpoint;
 import io.ukehi.internal.http.HttpAddress;
 import io.ukehi.internal.os.FileErrors;
 import io.ukehi.internal.security.Credentials;
@@ -10,6 +10,8 @@ import io.ukehi.internal.settings.SettingList;
 import io.ukehi.internal.settings.Settings;
 import io.ukehi.internal.settings.SettingsFile;
 import io.ukehi.internal.settings.TypedText;
+import org.agrona.Strings;
+
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -20,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.agrona.Strings;
 
 /**
  * The settings of the member on this machine, so that commands find its cluster without options. They come from where

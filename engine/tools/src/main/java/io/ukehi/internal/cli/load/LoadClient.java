@@ -1,7 +1,5 @@
 package io.ukehi.internal.cli.load;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.Outcome;
 import io.ukehi.client.QueryListener;
@@ -9,7 +7,7 @@ import io.ukehi.client.ReplyListener;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
-import io.ukehi.internal.client.ClientEndpoint;
+import io.ukehi.internal.client.link.ClientEndpoint;
 import io.ukehi.internal.transport.ClientFrontendConfig;
 import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvEntry;
@@ -19,13 +17,16 @@ import io.ukehi.raft.ReadConsistency;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.tap.LogListener;
 import io.ukehi.tap.LogSubscriber;
-import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import java.util.concurrent.TimeUnit;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * Ukehi's client of one group, for the load generator. An {@link EchoStateMachine} gets the generator's bytes as they

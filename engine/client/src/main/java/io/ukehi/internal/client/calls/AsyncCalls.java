@@ -1,0 +1,373 @@
+package io.ukehi.internal.client.calls;
+
+import io.ukehi.codecs.client.QueryCode;
+import io.ukehi.codecs.client.ReplyCode;
+import io.ukehi.internal.client.OutcomeSink;
+import io.ukehi.internal.client.calls.AsyncCall.Command;
+import io.ukehi.internal.client.calls.AsyncCall.NameWait;
+import io.ukehi.internal.client.calls.AsyncCall.Query;
+import io.ukehi.internal.client.cycle.ClientCore;
+import io.ukehi.internal.client.session.Session;
+import io.ukehi.internal.os.DirectBuffers;
+import org.agrona.DirectBuffer;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.concurrent.NanoClock;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Queue;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The duty cycle of an {@code AsyncClient}. It decides whose turn it is, and each {@link ClientCall} decides the rest.
+ * A call that has not ended is in one of these places:
+ * <pre>
+ *   command:  admission -&gt; unsent -&gt; sent
+ *   query:    admission -&gt; waits for a command of its thread -&gt; ready -&gt; active
+ * </pre>
+ * Only the client's thread uses this class, and nothing here waits. Times are in nanoseconds.
+ */
+public final class AsyncCalls implements OutcomeSink
+{
+    /** A member refuses queries of a client that has more than this many in flight. */
+    private static final int MAX_ACTIVE_QUERIES = 256;
+
+    /** Gets each call that has ended. */
+    public interface Ends
+    {
+        /** @param completion completes the call's future. */
+        void onEnd(int length, Runnable completion);
+    }
+
+    /** Null until the client's thread has opened it. */
+    private ClientCore core;
+    private Session session;
+    private NanoClock clock;
+    private Explanations explain;
+    private final Admission admission;
+    private final NumberedCalls numbered;
+    private final Ends ends;
+    private final SequencedSet<Command<?>> unsent = new LinkedHashSet<>();
+    private final SequencedMap<Long, Command<?>> sent = new LinkedHashMap<>();
+    private final Queue<Query<?>> ready = new ArrayDeque<>();
+    private final List<Query<?>> active = new ArrayList<>();
+    /** The active queries that have an attempt in flight, by the id of that attempt. */
+    private final Long2ObjectHashMap<Query<?>> asked = new Long2ObjectHashMap<>();
+    private final List<NameWait> nameWaits = new ArrayList<>();
+    private final List<MessageFeed> feeds = new ArrayList<>();
+    /** The calls with their own timeouts, by deadline. */
+    private final NavigableSet<AsyncCall<?>> timed = new TreeSet<>((one, other) ->
+        one.rules.deadlineNs == other.rules.deadlineNs ?
+        Long.compare(one.serial, other.serial) : Long.signum(one.rules.deadlineNs - other.rules.deadlineNs));
+    private long serial;
+
+    public AsyncCalls(final Admission admission, final Ends ends)
+    {
+        this.admission = admission;
+        this.ends = ends;
+        numbered = admission.numbered;
+    }
+
+    /** Before the first {@link #doWork}. */
+    public void start(final ClientCore openedCore)
+    {
+        core = openedCore;
+        session = core.session();
+        clock = core.settings().nanoClock();
+        explain = new Explanations(core, admission.exceptions);
+    }
+
+    boolean isEmpty()
+    {
+        return admission.calls.isEmpty() && unsent.isEmpty() && sent.isEmpty() && ready.isEmpty() &&
+            active.isEmpty() && nameWaits.isEmpty();
+    }
+
+    public int doWork()
+    {
+        if (admission.isClosed())
+        {
+            session.unhandled().onClosing();
+        }
+        int workCount = takeAdmitted();
+        final long nowNs = clock.nanoTime();
+        numbered.holdUnhandled(session, nowNs);
+        while (!unsent.isEmpty() && offer(unsent.getFirst(), nowNs))
+        {
+            workCount++;
+        }
+        numbered.holdUnhandled(session, nowNs);
+        for (; !ready.isEmpty() && active.size() < MAX_ACTIVE_QUERIES; workCount++)
+        {
+            active.add(ready.remove());
+        }
+        for (final Query<?> query : active)
+        {
+            advance(query, nowNs);
+        }
+        if (!feeds.isEmpty())
+        {
+            feeds.removeIf(feed -> !feed.doWork(nowNs));
+        }
+        workCount += core.poll(this, true);
+        core.listeners().rethrow();
+        // After the poll, so that no call ends whose result has arrived.
+        workCount += endWaits(nowNs);
+        return workCount + (active.removeIf(query -> null == query.future) ? 1 : 0);
+    }
+
+    private int takeAdmitted()
+    {
+        int count = 0;
+        for (MessageFeed feed = admission.feeds.poll(); null != feed; feed = admission.feeds.poll(), count++)
+        {
+            feed.start(core.pushes(), clock.nanoTime());
+            feeds.add(feed);
+        }
+        for (AsyncCall<?> call = admission.calls.poll(); null != call; call = admission.calls.poll(), count++)
+        {
+            call.serial = serial++;
+            call.rules.start(core, explain);
+            if (call.hasOwnTimeout)
+            {
+                timed.add(call);
+            }
+            switch (call)
+            {
+                case Command<?> command -> unsent.add(command);
+                case Query<?> query -> place(query, query.before);
+                case NameWait wait -> nameWaits.add(wait);
+            }
+        }
+        return count;
+    }
+
+    /** Advances the calls that nothing else would: those at their own deadlines, and those that no reply can reach. */
+    private int endWaits(final long nowNs)
+    {
+        int count = 0;
+        for (; !timed.isEmpty() && timed.first().rules.isOverdue(nowNs); count++)
+        {
+            final AsyncCall<?> call = timed.pollFirst();
+            if (call instanceof Query<?> query)
+            {
+                advance(query, nowNs);
+            }
+            else
+            {
+                advance((Command<?>)call, nowNs);
+            }
+        }
+        for (; core.isSplit() && !sent.isEmpty(); count++)
+        {
+            advance(sent.firstEntry().getValue(), nowNs);
+        }
+        final boolean isAnyEnded = !nameWaits.isEmpty() && nameWaits.removeIf(
+            wait -> wait.rules.advance(nowNs) && end(wait, core.name(), wait.rules.failure()));
+        return count + (isAnyEnded ? 1 : 0);
+    }
+
+    /** Makes a query wait for a command, unless the command is null or committed. */
+    private void place(final Query<?> query, final Command<?> before)
+    {
+        final Command<?> awaited = null == before || before.isCommitted() ? null :
+            null != before.future ? before : lastOpenBefore(before);
+        if (null == awaited)
+        {
+            ready.add(query);
+        }
+        else
+        {
+            awaited.addWaiting(query);
+        }
+    }
+
+    /** A command that has failed says nothing about those before it. Returns null if all of them have ended. */
+    private Command<?> lastOpenBefore(final Command<?> failed)
+    {
+        if (!unsent.isEmpty() && unsent.getFirst().serial < failed.serial)
+        {
+            return unsent.reversed().stream().filter(other -> other.serial < failed.serial).findFirst().orElseThrow();
+        }
+        return sent.isEmpty() ? null : sent.lastEntry().getValue();
+    }
+
+    /** Returns false if the command must be offered again, before the commands after it. */
+    private boolean offer(final Command<?> command, final long nowNs)
+    {
+        if (command.future.isDone())
+        {
+            // The program has cancelled it.
+            return end(command, null, null);
+        }
+        final RuntimeException gap = session.isNameLost() ? null : numbered.gapBefore(command, admission.exceptions);
+        if (null != gap)
+        {
+            return end(command, null, gap);
+        }
+        if (advance(command, nowNs))
+        {
+            return true;
+        }
+        if (command.call.isSent())
+        {
+            unsent.removeFirst();
+            sent.put(command.call.id, command);
+            numbered.onSent(command);
+        }
+        return command.call.isSent();
+    }
+
+    /** For a command without a reply. Returns whether it has failed. */
+    private boolean advance(final Command<?> command, final long nowNs)
+    {
+        return command.call.advance(nowNs) && end(command, null, command.call.failure());
+    }
+
+    @Override
+    public void onReply(
+        final long correlationId,
+        final ReplyCode code,
+        final long index,
+        final long token,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length)
+    {
+        final Command<?> command = sent.get(correlationId);
+        command.call.code = code;
+        command.call.advance(clock.nanoTime());
+        complete(command, new Ended(code, index, token, DirectBuffers.copyOf(buffer, offset, length)));
+    }
+
+    private <T> void complete(final Command<T> command, final Ended ended)
+    {
+        try
+        {
+            end(command, command.isCommitted() ? command.result.apply(ended) : null, command.call.failure());
+        }
+        catch (final RuntimeException rejection)
+        {
+            end(command, null, rejection);
+        }
+    }
+
+    private void advance(final Query<?> query, final long nowNs)
+    {
+        final long formerId = query.call.id;
+        // The program may have cancelled it, or its own timeout has ended it while it waited.
+        if (null == query.future || query.future.isDone() || query.call.advance(nowNs))
+        {
+            end(query, null, query.call.failure());
+        }
+        if (formerId != query.call.id)
+        {
+            asked.remove(formerId);
+            if (0 != query.call.id)
+            {
+                asked.put(query.call.id, query);
+            }
+        }
+    }
+
+    @Override
+    public void onAnswer(
+        final long correlationId,
+        final QueryCode code,
+        final int memberId,
+        final long index,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length)
+    {
+        final Query<?> query = asked.remove(correlationId);
+        if (query.call.onAnswer(code, buffer, offset, length))
+        {
+            answer(query, index, memberId, DirectBuffers.copyOf(buffer, offset, length));
+        }
+        else if (query.call.isEnded())
+        {
+            end(query, null, query.call.failure());
+        }
+    }
+
+    private <T> void answer(final Query<T> query, final long index, final int memberId, final byte[] bytes)
+    {
+        end(query, query.result.map(index, memberId, bytes), null);
+    }
+
+    /** Ends all calls and subscriptions, after the admission is closed. The cause is null unless the client failed. */
+    public void abandon(final Throwable cause)
+    {
+        while (!sent.isEmpty())
+        {
+            final Command<?> first = sent.firstEntry().getValue();
+            end(first, null, admission.exceptions.unknown(
+                first.call.id, "the client was closed before the reply came").initCause(cause));
+        }
+        final Throwable closed = admission.exceptions.general("the client is closed; nothing was applied", cause);
+        List.copyOf(unsent).forEach(command -> end(command, null, closed));
+        nameWaits.forEach(wait -> end(wait, null, closed));
+        active.forEach(query -> end(query, null, closed));
+        ready.forEach(query -> end(query, null, closed));
+        admission.calls.forEach(call -> end(call, null, closed));
+        admission.calls.clear();
+        feeds.addAll(admission.feeds);
+        feeds.forEach(feed -> feed.subscription.stop(cause));
+    }
+
+    /** Ends a call with a failure, or else with its result, unless it has ended. Returns true. */
+    private <T> boolean end(final AsyncCall<T> call, final T result, final Throwable failure)
+    {
+        final CompletableFuture<T> future = call.future;
+        if (null == future)
+        {
+            return true;
+        }
+        final Runnable completion =
+            null == failure ? () -> future.complete(result) : () -> future.completeExceptionally(failure);
+        call.future = null;
+        if (call.hasOwnTimeout)
+        {
+            timed.remove(call);
+        }
+        if (call instanceof Command<T> command)
+        {
+            onEnded(command, completion);
+            return true;
+        }
+        if (call instanceof Query<?> query)
+        {
+            query.call.drop();
+        }
+        ends.onEnd(call.length, completion);
+        return true;
+    }
+
+    private void onEnded(final Command<?> command, final Runnable completion)
+    {
+        command.call.drop();
+        if (command.call.isSent())
+        {
+            sent.remove(command.call.id);
+        }
+        else
+        {
+            unsent.remove(command);
+            numbered.onNotSent(command);
+        }
+        ends.onEnd(command.length, NumberedCalls.handling(command, completion));
+        if (null != command.waitingQueries)
+        {
+            command.waitingQueries.forEach(query -> place(query, command));
+            command.waitingQueries = null;
+        }
+    }
+}

@@ -1,0 +1,206 @@
+package io.ukehi.internal.client.calls;
+
+import io.ukehi.internal.client.ClientSettings;
+import io.ukehi.internal.client.cycle.ClientCore;
+import io.ukehi.internal.client.link.ClientErrors;
+import io.ukehi.internal.thread.ProcessHold;
+import org.agrona.ErrorHandler;
+
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+
+/**
+ * The threads of an {@code AsyncClient}: one runs its {@link AsyncCalls}, {@link Callbacks} completes the futures, and
+ * each subscription has one for its listener. All are daemons.
+ */
+public final class ClientThreads implements Runner
+{
+    private static final long CLOSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long LISTENER_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
+
+    /** A subscription asks for no more messages while so many bytes wait for its listener. */
+    private static final int MAX_WAITING_BYTES = 1024 * 1024;
+
+    private final ClientSettings settings;
+    private final Admission admission;
+    private final ErrorHandler errors;
+    private final Callbacks callbacks;
+    private final AsyncCalls calls;
+    private final Thread thread = Thread.ofPlatform().name("ukehi-client").daemon().unstarted(this::run);
+    private final Queue<Thread> listenerThreads = new ConcurrentLinkedQueue<>();
+    /** Null until the client's thread has opened it. */
+    private volatile ClientCore core;
+    private Supplier<ClientCore> opener;
+    private ProcessHold hold = ProcessHold.NONE;
+
+    public ClientThreads(final ClientSettings settings, final Admission admission)
+    {
+        this.settings = settings;
+        this.admission = admission;
+        errors = null == settings.errorHandler() ? ClientErrors::log : settings.errorHandler();
+        callbacks = new Callbacks(errors, admission.exceptions, admission::free, settings.messageTimeoutNs(),
+            new CallbackThreads(CallbackThreads.MAX_PLATFORM_THREADS));
+        calls = new AsyncCalls(admission, callbacks::add);
+    }
+
+    /** Runs a client that is open. Returns this. */
+    public ClientThreads start(final ClientCore openCore)
+    {
+        core = openCore;
+        return start(() -> openCore);
+    }
+
+    /** @param open runs on the client's thread. */
+    public ClientThreads start(final Supplier<ClientCore> open)
+    {
+        opener = open;
+        // A member's own client must not keep the process alive after that member has failed.
+        hold = settings.isOfMember() ? ProcessHold.NONE : ProcessHold.take();
+        try
+        {
+            thread.start();
+            return this;
+        }
+        catch (final Throwable ex)
+        {
+            hold.close();
+            throw ex;
+        }
+    }
+
+    private void run()
+    {
+        hold.shareWithThread();
+        final Throwable failure = work();
+        try
+        {
+            finish(failure);
+        }
+        finally
+        {
+            hold.close();
+        }
+    }
+
+    /** Returns what has ended the client; null if it was closed. */
+    private Throwable work()
+    {
+        try
+        {
+            core = opener.get();
+            calls.start(core);
+            while (!admission.isClosed() && cycle())
+            {
+                callbacks.watch(System.nanoTime());
+            }
+            final long deadlineNs = System.nanoTime() + CLOSE_TIMEOUT_NS;
+            while (!calls.isEmpty() && System.nanoTime() - deadlineNs < 0 && cycle() && null == admission.abortCause())
+            {
+                callbacks.watch(System.nanoTime());
+            }
+            return null;
+        }
+        catch (final Throwable ex)
+        {
+            return ex;
+        }
+    }
+
+    /** Returns false if the client cannot go on: the program has closed its Aeron client, or interrupts this thread. */
+    private boolean cycle()
+    {
+        core.idleStrategy().idle(calls.doWork());
+        return !core.isClosed() && !Thread.interrupted();
+    }
+
+    private void finish(final Throwable failure)
+    {
+        admission.close();
+        final Throwable cause = admission.abortCause();
+        if (null != cause)
+        {
+            // The interrupt was meant for the wait for the media driver.
+            Thread.interrupted();
+        }
+        calls.abandon(null == cause ? failure : cause);
+        try
+        {
+            if (null != core)
+            {
+                core.close();
+            }
+        }
+        finally
+        {
+            callbacks.finish();
+            awaitListeners();
+        }
+        if (null != failure && null == cause)
+        {
+            errors.onError(failure);
+        }
+    }
+
+    /** So the positions of subscriptions are final when the client is closed, unless a listener blocks. */
+    private void awaitListeners()
+    {
+        final long deadlineNs = System.nanoTime() + LISTENER_TIMEOUT_NS;
+        while (listenerThreads.stream().anyMatch(Thread::isAlive) && System.nanoTime() - deadlineNs < 0)
+        {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+        }
+    }
+
+    @Override
+    public void wake()
+    {
+        if (null != core)
+        {
+            core.wake();
+        }
+        // With the media driver of another process, the idle strategy parks the thread.
+        LockSupport.unpark(thread);
+    }
+
+    @Override
+    public void abort(final Throwable cause)
+    {
+        admission.abort(cause);
+        if (null == core)
+        {
+            // Aeron would wait 10 s for the driver's answer.
+            thread.interrupt();
+        }
+        wake();
+    }
+
+    @Override
+    public boolean isOwnThread()
+    {
+        return callbacks.isCurrentThread() || Thread.currentThread() == thread;
+    }
+
+    @Override
+    public MessageQueue startSubscription()
+    {
+        final MessageQueue subscription = new MessageQueue(MAX_WAITING_BYTES, this::wake, errors);
+        listenerThreads.removeIf(listener -> !listener.isAlive());
+        listenerThreads.add(Thread.ofPlatform().name("ukehi-client-messages").daemon().start(subscription::deliverAll));
+        return subscription;
+    }
+
+    @Override
+    public boolean hasEnded()
+    {
+        return !thread.isAlive();
+    }
+
+    @Override
+    public void awaitEnd() throws InterruptedException
+    {
+        thread.join();
+    }
+}

@@ -1,0 +1,21 @@
+package io.ukehi.internal.client.calls;
+
+/** What runs an {@code AsyncClient}: its {@link ClientThreads}, or a simulator. Any thread may call these methods. */
+public interface Runner
+{
+    /** There is a new call, or the client is closed. */
+    void wake();
+
+    /** Closes the client, whose media driver has stopped. Its calls end at once, with this cause. */
+    void abort(Throwable cause);
+
+    /** Whether the caller runs the client or its callbacks. */
+    boolean isOwnThread();
+
+    /** Makes a subscription, and sees to it that its events are delivered. */
+    MessageQueue startSubscription();
+
+    boolean hasEnded();
+
+    void awaitEnd() throws InterruptedException;
+}

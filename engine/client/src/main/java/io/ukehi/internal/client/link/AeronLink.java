@@ -1,0 +1,272 @@
+package io.ukehi.internal.client.link;
+
+import io.aeron.Aeron;
+import io.ukehi.internal.aeron.driver.ClientDriver;
+import io.ukehi.internal.aeron.driver.DriverFiles;
+import io.ukehi.internal.aeron.driver.NamedDirectory;
+import io.ukehi.internal.aeron.encryption.DriverSecurity;
+import io.ukehi.internal.shm.Doorbell;
+import io.ukehi.internal.shm.DriverCounters;
+import io.ukehi.internal.shm.Ringer;
+import io.ukehi.internal.thread.ProcessHold;
+import io.ukehi.internal.thread.Sleeper;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.IdleStrategy;
+
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * A client's connection to a media driver. If the client made its Aeron client itself, it survives the driver: when the
+ * driver stops or is replaced, this class closes what belonged to it and waits for the next one. An Aeron client that
+ * the application has passed belongs to the application, and the Ukehi client stops working when it is closed.
+ * <p>
+ * A killed driver leaves files that look alive for Aeron's driver timeout (10 s). A new driver in the same directory is
+ * recognised by its start time, so the client need not wait for that. Owned by the thread that uses the client.
+ */
+public final class AeronLink implements AutoCloseable
+{
+    /** Null with security off. */
+    final DriverSecurity security;
+    private final LinkSettings ctx;
+    private final boolean isOwn;
+    /** Null if the client uses another driver than its own. */
+    private final ClientDriver driver;
+    private final IdleStrategy idleStrategy;
+    private ProcessHold hold = ProcessHold.NONE;
+    /** The directory of the driver that stands in for the client's own; null if there is none. */
+    private String borrowed;
+    private boolean isDriverChanged;
+    private String directoryName;
+    private Aeron aeron;
+    private long driverStartMs;
+    private boolean hasLookedForBell;
+    private Ringer ringer;
+    /** For the ringer. Aeron unmaps its own when the driver is gone. */
+    private DriverFiles files;
+
+    /**
+     * @param borrowed as in {@link #borrow}.
+     * @throws RuntimeException if there is no media driver.
+     */
+    AeronLink(final LinkSettings ctx, final String borrowed)
+    {
+        this.borrowed = borrowed;
+        this.ctx = ctx;
+        isOwn = null == ctx.aeron();
+        security = null == ctx.securityDirectoryName() ? null :
+            new DriverSecurity(ctx.securityDirectoryName(), 0, false, ClientErrors.ofLink(ctx));
+        driver = isOwn && ctx.embeddedDriver() ?
+            new ClientDriver(ctx.aeronDirectoryName(), ctx.isDriverInvoked()).securedBy(security) : null;
+        idleStrategy =
+            null == driver || ctx.hasIdleStrategy() ? ctx.idleStrategy() : driver.clientIdle(ctx.idleStrategy());
+        aeron = ctx.aeron();
+        if (isOwn)
+        {
+            try
+            {
+                hold = ProcessHold.take();
+                connect();
+            }
+            catch (final Throwable ex)
+            {
+                // Also after an Error, or the hold would keep the process alive.
+                close();
+                throw ex;
+            }
+        }
+    }
+
+    private void connect()
+    {
+        final String host = hostDirectoryName();
+        if (null != host && (NamedDirectory.isPlanted(host) || NamedDirectory.isDenied(host)))
+        {
+            // Aeron would try again for ever.
+            throw new IllegalStateException(NamedDirectory.absence(host));
+        }
+        final Aeron.Context context = null == host ? driver.launch() : new Aeron.Context().aeronDirectoryName(host);
+        isDriverChanged = false;
+        directoryName = context.aeronDirectoryName();
+        aeron = Aeron.connect(
+            context.errorHandler(ClientErrors.ofLink(ctx)).threadFactory(Thread.ofPlatform().daemon().factory()));
+        NamedDirectory.checkConnected(aeron);
+        driverStartMs = DriverFiles.read(directoryName, DriverFiles::startMs);
+    }
+
+    /** The directory of the driver whose guest the client is; null if it uses its own. */
+    private String hostDirectoryName()
+    {
+        return null == driver ? ctx.aeronDirectoryName() : borrowed;
+    }
+
+    /**
+     * Lets the driver of another process stand in for the client's own, from the next {@link #tryConnect()} on.
+     *
+     * @param name of its directory; null to return to the client's own driver.
+     * @return whether that is a change. Then this link counts as lost.
+     */
+    boolean borrow(final String name)
+    {
+        final boolean isChange = !Objects.equals(name, borrowed);
+        isDriverChanged |= isChange;
+        borrowed = name;
+        return isChange;
+    }
+
+    /**
+     * Adds what is wrong with a client's security directory.
+     *
+     * @param isOfMember whether it must have the certificate of a member.
+     */
+    public static void checkSecurity(
+        final String property, final String directory, final boolean isOfMember, final List<String> problems)
+    {
+        DriverSecurity.check(property, directory, isOfMember, problems);
+    }
+
+    public Aeron aeron()
+    {
+        return aeron;
+    }
+
+    /** Whether Aeron has ended, and only the application can replace it. */
+    public boolean isClosed()
+    {
+        return !isOwn && aeron.isClosed();
+    }
+
+    /**
+     * Whether the driver has stopped or was replaced, or somebody has removed its files, as systemd does when the last
+     * session of a user ends: then it can open no links.
+     */
+    boolean isLost()
+    {
+        if (!isOwn)
+        {
+            return false;
+        }
+        return null == aeron || isDriverChanged || aeron.isClosed() || null != driver && driver.hasEnded() ||
+            driverStartMs != DriverFiles.read(directoryName, DriverFiles::startMs);
+    }
+
+    /**
+     * Connects again, if there is a driver; does not wait for one.
+     *
+     * @return false if there is none.
+     */
+    boolean tryConnect()
+    {
+        drop();
+        try
+        {
+            if (null != hostDirectoryName() && !NamedDirectory.isActive(hostDirectoryName()))
+            {
+                return false;
+            }
+            connect();
+            return true;
+        }
+        catch (final RuntimeException ignore)
+        {
+            // A driver that is starting or stopping counts as none; the next call tries again.
+            drop();
+            return false;
+        }
+    }
+
+    /**
+     * If the driver belongs to a node that sleeps, this link wakes it from now on. It does not do so with an Aeron
+     * client of the application, or the node would rely on it for all that this client is used for.
+     */
+    void openRinger()
+    {
+        files = null == files && isOwn && null != hostDirectoryName() ? DriverFiles.map(directoryName) : files;
+        final int bell = null == files || null != ringer ?
+            DriverCounters.NONE : DriverCounters.find(files.counters(), Doorbell.TYPE_ID);
+        if (DriverCounters.NONE != bell)
+        {
+            ringer = new Ringer(files.counters(), bell, aeron.clientId());
+        }
+    }
+
+    /** The sleep of the client's thread in {@link #idleStrategy()}, if the client can have a driver of its own. */
+    Sleeper sleeper()
+    {
+        return driver.clientSleeper;
+    }
+
+    /** How the waiting calls wait, unless the application has said so. */
+    public IdleStrategy idleStrategy()
+    {
+        return idleStrategy;
+    }
+
+    /** Any thread, also after the end: ends the sleep of the client's thread in {@link #idleStrategy()}. */
+    public void wake()
+    {
+        if (null != driver)
+        {
+            driver.wakeClient();
+        }
+    }
+
+    /** Runs a media driver that has no thread. Returns work done. */
+    int invokeDriver()
+    {
+        return null == driver ? 0 : driver.doWork();
+    }
+
+    /** Something was handed to the media driver. */
+    void onWork()
+    {
+        if (null != driver)
+        {
+            driver.onWork();
+        }
+        if (null != ringer)
+        {
+            ringer.onWork();
+        }
+    }
+
+    /** Something was read that the media driver has received. */
+    void onRead(final int fragments)
+    {
+        if (!hasLookedForBell)
+        {
+            hasLookedForBell = true;
+            openRinger();
+        }
+        if (null != ringer)
+        {
+            ringer.onRead(fragments);
+        }
+    }
+
+    /** Closes what belonged to a driver. */
+    private void drop()
+    {
+        if (isOwn)
+        {
+            // An interrupted thread could not wait for Aeron's threads to end, and Agrona would print that.
+            final boolean isInterrupted = Thread.interrupted();
+            CloseHelper.quietCloseAll(ringer, files, aeron, null == driver ? null : driver::stop);
+            if (isInterrupted)
+            {
+                Thread.currentThread().interrupt();
+            }
+            ringer = null;
+            files = null;
+            hasLookedForBell = false;
+            aeron = null;
+        }
+    }
+
+    @Override
+    public void close()
+    {
+        drop();
+        CloseHelper.closeAll(driver, security, hold);
+    }
+}

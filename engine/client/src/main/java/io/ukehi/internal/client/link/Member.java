@@ -1,0 +1,439 @@
+package io.ukehi.internal.client.link;
+
+import io.aeron.Publication;
+import io.aeron.logbuffer.FrameDescriptor;
+import io.ukehi.codecs.client.Availability;
+import io.ukehi.codecs.client.ConnectCode;
+import io.ukehi.internal.bounded.BufferPool;
+import io.ukehi.internal.connection.GrowingOutlet;
+import io.ukehi.internal.connection.MessageSender;
+import io.ukehi.internal.connection.Outlet;
+import io.ukehi.internal.connection.TermLengths;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A member as a client knows it: the publication to the member, and what the member has answered. The publication is
+ * opened without waiting, again after a while if the driver refuses it (a host name may resolve later), and again when
+ * it was closed.
+ * <p>
+ * The publication begins with short term buffers, grows under load, and carries long messages in parts. A member of a
+ * version that takes no parts gets another publication, whose term buffers hold eight longest messages. Owned by the
+ * thread that uses the client.
+ */
+public final class Member implements AutoCloseable
+{
+    private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long FALL_BACK_NS = TimeUnit.SECONDS.toNanos(5);
+
+    /** How long a member may be out of reach by IPC before the client tries its reported address. */
+    private static final long IPC_WAIT_NS = TimeUnit.SECONDS.toNanos(1);
+
+    /**
+     * What all members of a client need to open a publication.
+     *
+     * @param termLength the length of a term buffer in the client's settings.
+     */
+    record Streams(ClientPort port, BufferPool pool, int termLength)
+    {
+    }
+
+    /** What the port has said last about IPC to this member. A port with only one media driver says nothing. */
+    private enum IpcState
+    {
+        UNTOLD, REACHED, MISSING
+    }
+
+    /** Changes only if the settings have given this address a wrong id. */
+    public int id;
+    /** Its place among the {@link Members}, from 0. */
+    public final int index;
+
+    /** Whether it was ever sent a Connect. */
+    public boolean wasAsked;
+    /** Whether a Connect waits for its answer, which may come from another process than the last one. */
+    public boolean isConnecting;
+    /** Its latest answer to a Connect, and the image that brought it; null before the first. */
+    public ConnectCode answer;
+    public int image;
+    /** Id of the node that has answered at this address. It differs from {@link #id} if the address is wrong. */
+    public int answeredId;
+    /** Whether it knows this client, answers by {@link #image}, and is the member that the client takes it for. */
+    public boolean isOpen;
+    /** Longest command that it accepts, in bytes. */
+    public int maxCommandLength;
+    /** Version of the client protocol in its latest answer to a Connect. */
+    public int protocol;
+    /** Whether it says that its cluster takes request keys and named senders. */
+    public Availability keysAndNames = Availability.PENDING;
+
+    /** The identity of its cluster, by its latest answer; 0 if it has none, or is too old to send one. */
+    public long identity;
+    public boolean hasSentIdentity;
+    /** Whether and when it was last asked for its identity. */
+    public boolean isAskedForIdentity;
+    public long askedForIdentityNs;
+    /** Whether it has heard one of its own members from another cluster. */
+    public boolean knowsOtherCluster;
+
+    /** As a follower: whether it was heard since the last KeepAlive. */
+    public boolean isHeard;
+    /** KeepAlives to leave out, because it has no room for this client. */
+    public int pause;
+    /** Whether and when it was sent a Connect for a query that waits for the answer. */
+    public boolean isUrged;
+    public long urgedNs;
+
+    /** Why a log subscriber has left it, as readable text. */
+    public String remark = "not asked yet";
+
+    ClientEndpoint endpoint;
+    /** Its endpoint in the settings if that is IPC; otherwise null. */
+    final ClientEndpoint ipc;
+    private IpcState ipcState = IpcState.UNTOLD;
+    private long ipcChangedNs;
+    /** Its address in the cluster's latest report on it; null before the first. */
+    ClientEndpoint reported;
+    /** Whether the client's settings or the cluster's latest list name it. */
+    public boolean isExpected = true;
+    /** The channel on which it answers; null until that is known. */
+    String responseChannel;
+
+    /** Null until the next attempt. */
+    private Outlet publication;
+    /** Replaces it as soon as it is connected, because the member needs the other kind; null if there is none. */
+    private Outlet successor;
+    private MessageSender sender;
+    /** Whether the member has said that it takes parts. */
+    private boolean takesParts;
+    private boolean needsLongTerms;
+    private boolean wasConnected;
+    private int longestMessage;
+    private int leastTermLength;
+    private long retryAtNs;
+    private String refusal;
+    /** The channel from the settings while the client tries the reported one in its place; otherwise null. */
+    private String displacedChannel;
+    private long connectedNs;
+
+    Member(final int index, final ClientEndpoint endpoint, final long nowNs)
+    {
+        this.index = index;
+        this.endpoint = endpoint;
+        ipc = endpoint.isIpc() ? endpoint : null;
+        id = endpoint.memberId();
+        retryAtNs = nowNs;
+    }
+
+    /** Its address or the media driver has changed: the next {@link #doWork} opens another publication. */
+    void reopen(final long nowNs)
+    {
+        startAgainWithShortTerms();
+        responseChannel = null;
+        refusal = null;
+        retryAtNs = nowNs;
+    }
+
+    /** As {@link ClientPort.Listener#onIpc}. */
+    void onIpc(final boolean isReached, final long nowNs)
+    {
+        ipcState = isReached ? IpcState.REACHED : IpcState.MISSING;
+        ipcChangedNs = nowNs;
+        endpoint = ipc;
+        reopen(nowNs);
+    }
+
+    /** Whether its address does not matter now, because the client reaches it by IPC. */
+    boolean isIpcReached()
+    {
+        return IpcState.REACHED == ipcState;
+    }
+
+    /** The cluster has reported another address. The client forgets what it heard at the old address. */
+    void moveTo(final ClientEndpoint newEndpoint, final long nowNs)
+    {
+        endpoint = newEndpoint;
+        displacedChannel = null;
+        identity = 0;
+        hasSentIdentity = false;
+        reopen(nowNs);
+    }
+
+    /**
+     * The address from the settings leads to a member that the client has already. It tries the reported address, and
+     * comes back if that is out of reach, because the wrong answer may have been the result of a stale name.
+     */
+    void tryReported(final long nowNs)
+    {
+        final String configured = endpoint.channel();
+        moveTo(reported, nowNs);
+        answer = null;
+        displacedChannel = configured;
+        connectedNs = nowNs;
+    }
+
+    private void fallBackIfDue(final long nowNs)
+    {
+        connectedNs = isConnected() ? nowNs : connectedNs;
+        if (nowNs - connectedNs >= FALL_BACK_NS)
+        {
+            moveTo(new ClientEndpoint(id, displacedChannel, endpoint.streamId()), nowNs);
+            isOpen = false;
+        }
+    }
+
+    /** This address is that of another member, which the cluster has reported as given, or not at all. */
+    void rename(final int newId, final ClientEndpoint newReported)
+    {
+        id = newId;
+        endpoint = new ClientEndpoint(newId, endpoint.channel(), endpoint.streamId());
+        reported = newReported;
+    }
+
+    /** The member has answered a Connect, and said whether it takes messages in parts. */
+    public void onTakesParts(final boolean isSo)
+    {
+        takesParts = isSo;
+        if (needsLongTerms == isSo)
+        {
+            CloseHelper.quietClose(successor);
+            successor = null;
+        }
+        needsLongTerms = !isSo;
+    }
+
+    /** Whether the member has said that it takes messages in parts, and Confirm. */
+    public boolean takesParts()
+    {
+        return takesParts;
+    }
+
+    /** Continues to open the publication, or to send a long message. */
+    int doWork(final Streams streams, final long nowNs)
+    {
+        if (null != displacedChannel)
+        {
+            fallBackIfDue(nowNs);
+        }
+        if (IpcState.MISSING == ipcState && endpoint == ipc && null != reported && nowNs - ipcChangedNs >= IPC_WAIT_NS)
+        {
+            // The member may come back without IPC. The client must not learn that only when this member leads.
+            endpoint = reported;
+            reopen(nowNs);
+        }
+        if (null == publication)
+        {
+            return nowNs - retryAtNs < 0 ? 0 : open(streams, nowNs);
+        }
+        if (!publication.isReady() && publication.isLost())
+        {
+            if (null != publication.refusal())
+            {
+                onRefused(publication.refusal(), nowNs);
+            }
+            close();
+            return 0;
+        }
+        if (publication.isReady() && publication.termLength() > leastTermLength && hasGone())
+        {
+            startAgainWithShortTerms();
+            return 0;
+        }
+        final GrowingOutlet growing = publication instanceof final GrowingOutlet it ? it : null;
+        final int workCount = needsLongTerms == (null != growing) ? replace(streams, nowNs) : 0;
+        return workCount + sender.flush() + (takesParts && growing == publication ? growing.doWork(nowNs) : 0);
+    }
+
+    /** A stream that has taken over from another was connected then, even if the client has not been polled since. */
+    private boolean hasGone()
+    {
+        wasConnected |= publication.isConnected() ||
+            publication instanceof final GrowingOutlet growing && growing.hasHandedOver();
+        return wasConnected && !publication.isConnected();
+    }
+
+    /** The member may come back upgraded, and without room for long term buffers. Only its next ConnectReply tells. */
+    private void startAgainWithShortTerms()
+    {
+        isOpen &= !needsLongTerms;
+        needsLongTerms = false;
+        close();
+    }
+
+    /** The new publication may overtake the last messages of the old one. A session sends such commands again. */
+    private int replace(final Streams streams, final long nowNs)
+    {
+        if (null == successor)
+        {
+            successor = nowNs - retryAtNs < 0 ? null : openOutlet(streams, nowNs);
+            return null == successor ? 0 : 1;
+        }
+        if (!successor.isReady() && successor.isLost())
+        {
+            successor.close();
+            successor = null;
+            retryAtNs = nowNs + RETRY_NS;
+        }
+        else if (successor.isConnected())
+        {
+            final Outlet next = successor;
+            successor = null;
+            close();
+            use(next, streams);
+            wasConnected = true;
+            return 1;
+        }
+        return 0;
+    }
+
+    private int open(final Streams streams, final long nowNs)
+    {
+        final Outlet outlet = openOutlet(streams, nowNs);
+        if (null != outlet)
+        {
+            use(outlet, streams);
+        }
+        return null == outlet ? 0 : 1;
+    }
+
+    private void use(final Outlet outlet, final Streams streams)
+    {
+        publication = outlet;
+        sender = new MessageSender(outlet, streams.pool, () -> {});
+        longestMessage = FrameDescriptor.computeMaxMessageLength(streams.termLength);
+        leastTermLength = streams.port.termLengths().least();
+        wasConnected = false;
+    }
+
+    /** Returns null if it cannot be opened now. */
+    private Outlet openOutlet(final Streams streams, final long nowNs)
+    {
+        final ClientPort port = streams.port;
+        final TermLengths lengths = port.termLengths().upTo(streams.termLength);
+        try
+        {
+            return needsLongTerms ? port.open(endpoint, streams.termLength, false) : new GrowingOutlet(
+                port.open(endpoint, lengths.least(), false), length -> openNext(port, length, lengths), lengths, nowNs);
+        }
+        catch (final RuntimeException ex)
+        {
+            // Aeron is about to end, because the driver has ended. The owner notices it.
+            onRefused(ex, nowNs);
+            return null;
+        }
+    }
+
+    private Outlet openNext(final ClientPort port, final int termLength, final TermLengths lengths)
+    {
+        try
+        {
+            return port.open(endpoint, termLength, termLength > lengths.least());
+        }
+        catch (final RuntimeException ignore)
+        {
+            // The present stream goes on until the owner notices that the driver has ended.
+            return null;
+        }
+    }
+
+    private void onRefused(final RuntimeException reason, final long nowNs)
+    {
+        refusal = reason.getMessage();
+        retryAtNs = nowNs + RETRY_NS;
+    }
+
+    public boolean isConnected()
+    {
+        return null != publication && publication.isConnected();
+    }
+
+    /** Whether a message is from this member, by the image that brought it. */
+    public boolean hasSent(final int aeronSessionId)
+    {
+        return isOpen && aeronSessionId == image;
+    }
+
+    /** Why the member cannot be reached, for messages to people. */
+    public String disconnectedReason()
+    {
+        return null != publication && publication.isReady() ? "nobody listens at " + endpoint.channel() :
+            null != refusal ? refusal : "no publication yet";
+    }
+
+    /** Longest message in bytes; 0 without a publication. */
+    public int maxMessageLength()
+    {
+        if (null == publication || !publication.isReady())
+        {
+            return 0;
+        }
+        final boolean isFinal =
+            !takesParts && (publication.termLength() != leastTermLength || endpoint.hasTermLength());
+        return isFinal ? publication.maxMessageLength() : Math.max(longestMessage, publication.maxMessageLength());
+    }
+
+    /** Longest message in bytes that goes in one piece; 0 without a publication. */
+    public int maxPayloadLength()
+    {
+        return null == publication ? 0 : publication.maxPayloadLength();
+    }
+
+    /** Whether a long message is still on its way into the publication. */
+    public boolean isSending()
+    {
+        return null != sender && !sender.isIdle();
+    }
+
+    /** Goes on with such a message. Returns whether all of it is sent. */
+    boolean sendMore()
+    {
+        sender.flush();
+        return sender.isIdle();
+    }
+
+    /** Gives up such a message. */
+    void stopSending()
+    {
+        if (null != sender)
+        {
+            sender.drop();
+        }
+    }
+
+    /**
+     * Sends a message in two parts, together no longer than {@link #maxMessageLength()}.
+     *
+     * @return greater than 0, {@link Publication#BACK_PRESSURED} or {@link Publication#NOT_CONNECTED}.
+     */
+    long offer(
+        final DirectBuffer head, final int headLength, final DirectBuffer rest, final int offset, final int length)
+    {
+        if (!isConnected())
+        {
+            return Publication.NOT_CONNECTED;
+        }
+        if (!takesParts && headLength + length > publication.maxMessageLength())
+        {
+            return Publication.BACK_PRESSURED;
+        }
+        final int result = sender.offer(head, headLength, rest, offset, length, false);
+        if (Outlet.LOST == result)
+        {
+            close();
+            return Publication.NOT_CONNECTED;
+        }
+        return Outlet.SENT == result ? result : Publication.BACK_PRESSURED;
+    }
+
+    @Override
+    public void close()
+    {
+        stopSending();
+        CloseHelper.quietCloseAll(publication, successor);
+        publication = null;
+        successor = null;
+        sender = null;
+    }
+}

@@ -1,0 +1,149 @@
+package io.ukehi.internal.client.link;
+
+import io.aeron.Aeron;
+import io.aeron.CommonContext;
+import io.aeron.Image;
+import io.aeron.Subscription;
+import io.aeron.exceptions.AeronException;
+import io.aeron.logbuffer.ControlledFragmentHandler;
+import io.aeron.logbuffer.ControlledFragmentHandler.Action;
+import io.aeron.logbuffer.Header;
+import io.ukehi.internal.aeron.stream.AsyncPublication;
+import io.ukehi.internal.aeron.stream.GroupStreams;
+import io.ukehi.internal.connection.FragmentReceiver;
+import io.ukehi.internal.connection.MessageAssembler;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;
+
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * A client's subscription to the messages of members. Owned by the thread that uses the client, except for one
+ * callback on Aeron's thread.
+ */
+final class ReplyStream implements AutoCloseable
+{
+    final int streamId;
+    private final Aeron aeron;
+    private final String channel;
+    private final FragmentReceiver receiver;
+    private final ControlledFragmentHandler fragments = this::onFragment;
+    /** Aeron's thread adds to it. */
+    private final ManyToOneConcurrentLinkedQueue<Integer> lostImages = new ManyToOneConcurrentLinkedQueue<>();
+    /** Aeron's thread changes it. */
+    private final Set<Integer> images = ConcurrentHashMap.newKeySet();
+    private long registrationId = Aeron.NULL_VALUE;
+    /** Null until it is open. */
+    private Subscription subscription;
+
+    /** Does not subscribe yet. */
+    ReplyStream(final Aeron aeron, final String channel, final int streamId, final FragmentReceiver receiver)
+    {
+        this.aeron = aeron;
+        this.channel = channel;
+        this.streamId = streamId;
+        this.receiver = receiver;
+    }
+
+    /**
+     * A stream with an id of its own. Clients with one id on one driver get each other's replies, and the slowest holds
+     * up the others, even after it was killed. A new id also makes a member begin anew on a driver that has stayed.
+     */
+    static ReplyStream overIpc(final Aeron aeron, final FragmentReceiver receiver)
+    {
+        return new ReplyStream(
+            aeron, CommonContext.IPC_CHANNEL, GroupStreams.chooseForClient(ThreadLocalRandom.current()), receiver);
+    }
+
+    /** Subscribes, and waits for the media driver. */
+    void open()
+    {
+        subscription = aeron.addSubscription(channel, streamId, this::onImage, this::onImageLost);
+    }
+
+    /** Subscribes without waiting, since the driver may be asking for a member's name. Returns whether it is open. */
+    boolean tryOpen()
+    {
+        try
+        {
+            if (null == subscription && Aeron.NULL_VALUE == registrationId)
+            {
+                registrationId = aeron.asyncAddSubscription(channel, streamId, this::onImage, this::onImageLost);
+            }
+            subscription = null == subscription ? aeron.getSubscription(registrationId) : subscription;
+        }
+        catch (final AeronException ignore)
+        {
+            // The driver has ended, which the next check notices, or it has no socket to spare now.
+            registrationId = Aeron.NULL_VALUE;
+        }
+        return null != subscription;
+    }
+
+    /** The channel of an open subscription with its port; null until the driver has bound one. */
+    String resolvedChannel()
+    {
+        return subscription.tryResolveChannelEndpointPort();
+    }
+
+    /** Returns the number of fragments that it has passed to the receiver. */
+    int poll(final int fragmentLimit)
+    {
+        return null == subscription ? 0 : subscription.controlledPoll(fragments, fragmentLimit);
+    }
+
+    private Action onFragment(final DirectBuffer buffer, final int offset, final int length, final Header header)
+    {
+        final int flags = header.flags() & MessageAssembler.WHOLE;
+        final int messageLength = MessageAssembler.FIRST == flags ? AsyncPublication.messageLengthOf(header) : 0;
+        return receiver.onFragment(header.sessionId(), flags, messageLength, buffer, offset, length) ?
+            Action.CONTINUE : Action.ABORT;
+    }
+
+    boolean hasImage(final int image)
+    {
+        return null != subscription && null != subscription.imageBySessionId(image);
+    }
+
+    private void onImage(final Image image)
+    {
+        images.add(image.sessionId());
+    }
+
+    private void onImageLost(final Image image)
+    {
+        // In this order each image is in one of the two for reportAllLost.
+        lostImages.offer(image.sessionId());
+        images.remove(image.sessionId());
+    }
+
+    /** Tells the receiver of the images that have ended. */
+    void reportLost()
+    {
+        for (Integer image = lostImages.poll(); null != image; image = lostImages.poll())
+        {
+            receiver.onImageLost(image);
+        }
+    }
+
+    /** Tells the receiver that all images have ended, because their driver has. */
+    void reportAllLost()
+    {
+        images.forEach(receiver::onImageLost);
+        reportLost();
+    }
+
+    @Override
+    public void close()
+    {
+        CloseHelper.quietClose(subscription);
+        if (null == subscription && Aeron.NULL_VALUE != registrationId)
+        {
+            // The application's own Aeron client outlives this stream.
+            CloseHelper.quietClose(() -> aeron.asyncRemoveSubscription(registrationId));
+        }
+    }
+}

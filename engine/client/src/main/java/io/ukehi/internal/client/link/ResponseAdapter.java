@@ -1,0 +1,243 @@
+package io.ukehi.internal.client.link;
+
+import io.ukehi.codecs.client.AdminReplyDecoder;
+import io.ukehi.codecs.client.CloseDecoder;
+import io.ukehi.codecs.client.ConnectReplyDecoder;
+import io.ukehi.codecs.client.KeepAliveDecoder;
+import io.ukehi.codecs.client.MembersDecoder;
+import io.ukehi.codecs.client.MessageHeaderDecoder;
+import io.ukehi.codecs.client.QueryReplyDecoder;
+import io.ukehi.codecs.client.RedirectDecoder;
+import io.ukehi.codecs.client.ReplyDecoder;
+import io.ukehi.codecs.client.ReplyRecordDecoder;
+import io.ukehi.codecs.client.SenderOpenedDecoder;
+import io.ukehi.codecs.client.SessionOpenedDecoder;
+import io.ukehi.codecs.client.StatusReplyDecoder;
+import io.ukehi.codecs.client.StreamDataDecoder;
+import io.ukehi.internal.aeron.stream.DropReason;
+import io.ukehi.internal.aeron.stream.Envelope;
+import io.ukehi.internal.client.ClientCounts;
+import org.agrona.BitUtil;
+import org.agrona.DirectBuffer;
+
+import java.util.Arrays;
+import java.util.function.ToIntFunction;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+/**
+ * Decodes messages of nodes, after reassembly, and passes on those that are intact and for this client. Anyone can send
+ * to a client's port, so all other messages are counted and dropped.
+ * <p>
+ * Every message begins with an {@link Envelope} and the session.
+ * <p>
+ * Owned by the thread that uses the client; allocates nothing.
+ */
+public final class ResponseAdapter
+{
+    private static final int HEADER_LENGTH = Envelope.HEADER_LENGTH;
+    private static final int CLIENT_ID_OFFSET = HEADER_LENGTH + KeepAliveDecoder.clientIdEncodingOffset();
+
+    private final Envelope envelope;
+    private final ConnectReplyDecoder connectReply = new ConnectReplyDecoder();
+    private final ReplyDecoder reply = new ReplyDecoder();
+    private final ReplyRecordDecoder record = new ReplyRecordDecoder();
+    private final AdminReplyDecoder adminReply = new AdminReplyDecoder();
+    private final QueryReplyDecoder queryReply = new QueryReplyDecoder();
+    private final StreamDataDecoder streamData = new StreamDataDecoder();
+    private final SessionOpenedDecoder sessionOpened = new SessionOpenedDecoder();
+    private final SenderOpenedDecoder senderOpened = new SenderOpenedDecoder();
+    private final RedirectDecoder redirect = new RedirectDecoder();
+    private final MembersDecoder members = new MembersDecoder();
+    private final StatusReplyDecoder statusReply = new StatusReplyDecoder();
+    private long clientId;
+    private final ClientCounts stats;
+    private final ResponseHandler handler;
+
+    public ResponseAdapter(
+        final long clusterId,
+        final int groupId,
+        final long clientId,
+        final ClientCounts stats,
+        final ResponseHandler handler)
+    {
+        this.envelope = new Envelope(
+            MessageHeaderDecoder.SCHEMA_ID, MessageHeaderDecoder.SCHEMA_VERSION, ResponseAdapter::blockLength,
+            clusterId, groupId);
+        this.clientId = clientId;
+        this.stats = stats;
+        this.handler = handler;
+    }
+
+    /** The constants of a code by the value of its byte. Values of later versions give {@code unknown}. */
+    public static <E> E[] byValue(final E[] codes, final ToIntFunction<E> valueOf, final E unknown)
+    {
+        final E[] table = Arrays.copyOf(codes, 256);
+        Arrays.fill(table, unknown);
+        for (final E code : codes)
+        {
+            table[valueOf.applyAsInt(code)] = code;
+        }
+        return table;
+    }
+
+    /** Sets the id to which messages must be addressed. */
+    public void clientId(final long newClientId)
+    {
+        clientId = newClientId;
+    }
+
+    /** Handles a whole message, which has come by an image. */
+    public void onMessage(final int image, final DirectBuffer buffer, final int offset, final int length)
+    {
+        DropReason fault = envelope.open(buffer, offset, length);
+        if (null == fault && !isRestPossible(length - HEADER_LENGTH - envelope.blockLength()))
+        {
+            fault = DropReason.MALFORMED;
+        }
+        fault = null == fault ? envelope.check(buffer, offset, length) : fault;
+        if (DropReason.BAD_CHECKSUM == fault)
+        {
+            stats.badChecksum++;
+        }
+        else if (DropReason.WRONG_GROUP == fault || DropReason.WRONG_CLUSTER == fault ||
+            null == fault && buffer.getLong(offset + CLIENT_ID_OFFSET, LITTLE_ENDIAN) != clientId)
+        {
+            stats.foreign++;
+        }
+        else if (null != fault)
+        {
+            stats.malformed++;
+        }
+        else
+        {
+            dispatch(buffer, offset + HEADER_LENGTH, offset + length, image);
+        }
+    }
+
+    private void dispatch(final DirectBuffer buffer, final int blockOffset, final int end, final int image)
+    {
+        final int blockLength = envelope.blockLength();
+        final int version = envelope.version();
+        final int rest = blockOffset + blockLength;
+        switch (envelope.templateId())
+        {
+            case ReplyDecoder.TEMPLATE_ID ->
+                onReplies(reply.wrap(buffer, blockOffset, blockLength, version).leaderId(), image, buffer, rest, end);
+            case QueryReplyDecoder.TEMPLATE_ID ->
+            {
+                handler.onHeard(image);
+                handler.onQueryReply(
+                    queryReply.wrap(buffer, blockOffset, blockLength, version), image, buffer, rest, end - rest);
+            }
+            case StreamDataDecoder.TEMPLATE_ID -> handler.onStreamData(
+                streamData.wrap(buffer, blockOffset, blockLength, version), image, buffer, rest, end - rest);
+            case AdminReplyDecoder.TEMPLATE_ID ->
+            {
+                if (isText(buffer, rest, end))
+                {
+                    handler.onAdminReply(adminReply.wrap(buffer, blockOffset, blockLength, version));
+                }
+            }
+            case MembersDecoder.TEMPLATE_ID ->
+            {
+                if (isText(buffer, rest, end))
+                {
+                    handler.onMembers(members.wrap(buffer, blockOffset, blockLength, version), image);
+                }
+            }
+            case ConnectReplyDecoder.TEMPLATE_ID ->
+                handler.onConnectReply(connectReply.wrap(buffer, blockOffset, blockLength, version), image);
+            case RedirectDecoder.TEMPLATE_ID ->
+                handler.onRedirect(redirect.wrap(buffer, blockOffset, blockLength, version), image);
+            case SessionOpenedDecoder.TEMPLATE_ID ->
+                handler.onSessionOpened(sessionOpened.wrap(buffer, blockOffset, blockLength, version), image);
+            case SenderOpenedDecoder.TEMPLATE_ID ->
+            {
+                if (isText(buffer, rest, end))
+                {
+                    handler.onSenderOpened(senderOpened.wrap(buffer, blockOffset, blockLength, version), image);
+                }
+            }
+            case KeepAliveDecoder.TEMPLATE_ID -> handler.onHeard(image);
+            case CloseDecoder.TEMPLATE_ID -> handler.onClose(image);
+            default -> handler.onStatusReply(statusReply.wrap(buffer, blockOffset, blockLength, version));
+        }
+    }
+
+    /** Delivers one reply after another. Stops if a listener's action has given the client another id. */
+    private void onReplies(
+        final int leaderId, final int image, final DirectBuffer buffer, final int from, final int to)
+    {
+        final long addressee = clientId;
+        handler.onHeard(image);
+        int at = from;
+        while (to - at >= ReplyRecordDecoder.BLOCK_LENGTH && addressee == clientId)
+        {
+            record.wrap(buffer, at, ReplyRecordDecoder.BLOCK_LENGTH, ReplyRecordDecoder.SCHEMA_VERSION);
+            final int length = record.length();
+            final int dataOffset = at + ReplyRecordDecoder.BLOCK_LENGTH;
+            if (length < 0 || length > to - dataOffset)
+            {
+                break;
+            }
+            handler.onReply(record, leaderId, image, buffer, dataOffset, length);
+            at = dataOffset + BitUtil.align(length, Long.BYTES);
+        }
+        if (addressee == clientId && (at != to || at == from))
+        {
+            stats.malformed++;
+        }
+    }
+
+    /** A message of a known version has no bytes left over; only replies have data after the block. */
+    private boolean isRestPossible(final int restLength)
+    {
+        return !envelope.isKnownVersion() || switch (envelope.templateId())
+        {
+            case ReplyDecoder.TEMPLATE_ID, QueryReplyDecoder.TEMPLATE_ID, StreamDataDecoder.TEMPLATE_ID -> true;
+            case AdminReplyDecoder.TEMPLATE_ID, MembersDecoder.TEMPLATE_ID, SenderOpenedDecoder.TEMPLATE_ID ->
+                restLength >= Integer.BYTES;
+            default -> 0 == restLength;
+        };
+    }
+
+    /** Checks the text after a block: its stated length must fit. Otherwise counts the message as malformed. */
+    private boolean isText(final DirectBuffer buffer, final int offset, final int end)
+    {
+        final boolean isText = buffer.getInt(offset, LITTLE_ENDIAN) == end - offset - Integer.BYTES;
+        stats.malformed += isText ? 0 : 1;
+        return isText;
+    }
+
+    /** Length of a message's block in a version. */
+    private static int blockLength(final int templateId, final int version)
+    {
+        return switch (templateId)
+        {
+            case ReplyDecoder.TEMPLATE_ID -> ReplyDecoder.BLOCK_LENGTH;
+            case QueryReplyDecoder.TEMPLATE_ID -> QueryReplyDecoder.BLOCK_LENGTH;
+            case StreamDataDecoder.TEMPLATE_ID -> StreamDataDecoder.BLOCK_LENGTH;
+            case AdminReplyDecoder.TEMPLATE_ID -> AdminReplyDecoder.BLOCK_LENGTH;
+            case MembersDecoder.TEMPLATE_ID -> MembersDecoder.BLOCK_LENGTH;
+            case SenderOpenedDecoder.TEMPLATE_ID -> SenderOpenedDecoder.BLOCK_LENGTH;
+            case ConnectReplyDecoder.TEMPLATE_ID -> version < ConnectReplyDecoder.identitySinceVersion() ?
+                ConnectReplyDecoder.identityEncodingOffset() : version < ConnectReplyDecoder.groupCountSinceVersion() ?
+                ConnectReplyDecoder.groupCountEncodingOffset() :
+                version < ConnectReplyDecoder.foreignMembersSinceVersion() ?
+                ConnectReplyDecoder.foreignMembersEncodingOffset() : ConnectReplyDecoder.BLOCK_LENGTH;
+            case RedirectDecoder.TEMPLATE_ID -> version < RedirectDecoder.identitySinceVersion() ?
+                RedirectDecoder.identityEncodingOffset() : RedirectDecoder.BLOCK_LENGTH;
+            case SessionOpenedDecoder.TEMPLATE_ID -> version < SessionOpenedDecoder.timeoutNsSinceVersion() ?
+                SessionOpenedDecoder.timeoutNsEncodingOffset() : SessionOpenedDecoder.BLOCK_LENGTH;
+            case KeepAliveDecoder.TEMPLATE_ID -> KeepAliveDecoder.BLOCK_LENGTH;
+            case CloseDecoder.TEMPLATE_ID -> CloseDecoder.BLOCK_LENGTH;
+            case StatusReplyDecoder.TEMPLATE_ID -> version < StatusReplyDecoder.identitySinceVersion() ?
+                StatusReplyDecoder.identityEncodingOffset() : version < StatusReplyDecoder.stateSizeSinceVersion() ?
+                StatusReplyDecoder.stateSizeEncodingOffset() :
+                version < StatusReplyDecoder.rulesVersionSinceVersion() ?
+                StatusReplyDecoder.rulesVersionEncodingOffset() : StatusReplyDecoder.BLOCK_LENGTH;
+            default -> Envelope.UNKNOWN;
+        };
+    }
+}

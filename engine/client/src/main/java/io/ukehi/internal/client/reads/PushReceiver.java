@@ -1,0 +1,342 @@
+package io.ukehi.internal.client.reads;
+
+import io.ukehi.codecs.client.PushRecordDecoder;
+import io.ukehi.codecs.client.SourceKind;
+import io.ukehi.codecs.client.StreamCode;
+import io.ukehi.codecs.client.StreamDataDecoder;
+import io.ukehi.push.Position;
+import io.ukehi.push.PushListener;
+import io.ukehi.push.PushSubscription;
+import org.agrona.BitUtil;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+import static io.ukehi.internal.protocol.PushRequest.FILTER_FIELD;
+import static io.ukehi.internal.protocol.PushRequest.FILTER_OFFSET_FIELD;
+import static io.ukehi.internal.protocol.PushRequest.ID_FIELD;
+import static io.ukehi.internal.protocol.PushRequest.KIND_FIELD;
+import static io.ukehi.internal.protocol.PushRequest.SESSION;
+import static io.ukehi.internal.protocol.PushRequest.TOPIC;
+import static io.ukehi.internal.protocol.PushRequest.TOPIC_AT_INDEX;
+import static io.ukehi.internal.protocol.PushRequest.TOPIC_WITH_PROGRESS;
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+/**
+ * One subscription to messages of the state machine. It knows the next message, and subscribes from there whenever
+ * there is another leader. Allocates nothing for a message. Owned by the thread that uses the client.
+ */
+public final class PushReceiver implements PushSubscription, StreamReceiver.Handler
+{
+    private static final int WINDOW_LENGTH = 256 * 1024;
+    /** Requests without an answer, after which a member counts as one that knows no subscriptions. */
+    private static final int MAX_UNANSWERED = 4;
+
+    /** Why members give the client no keys, a line each; empty or null if there is nothing to tell. */
+    Supplier<String> absence = () -> "";
+    private final PushListener listener;
+    private final Consumer<Throwable> failures;
+    private final StreamReceiver receiver;
+    private final UnsafeBuffer source;
+    private final StreamReceiver.Requests link;
+    private final boolean isOfSession;
+    private final long intervalNs;
+    private final PushRecordDecoder record = new PushRecordDecoder();
+    /** A leader of an earlier version may send messages from before the index that was asked for. */
+    private final long firstIndex;
+    /** The parts of {@link #position()}. The index is 0 until it is known, and always for a session. */
+    private long history;
+    private long nextIndex;
+    private long next;
+    private final boolean isProgressWanted;
+    /** Whether the leader runs a version without records of progress. */
+    private boolean isProgressRefused;
+    /** The index from which on messages are wanted, while their first number is not known; then 0. */
+    private long sinceIndex;
+    private long completeBefore;
+    private boolean isAnyMissing;
+    private String refusal;
+    private long nowNs;
+    private long subscribedNs;
+    /** How often the client had found a leader when this subscribed; 0 if it has no leader now. */
+    private long connects;
+    private long sessionId;
+    private boolean isClosed;
+
+    /**
+     * @param ordinal  of the subscription at this client; no two have the same.
+     * @param from     the first message; without index and number, the next one that is sent.
+     * @param filter   bytes that a message must have at an offset; empty for all messages.
+     * @param link     to the present leader.
+     * @param failures receives what the listener throws.
+     */
+    PushReceiver(
+        final int ordinal,
+        final int kind,
+        final long id,
+        final Position from,
+        final int filterOffset,
+        final byte[] filter,
+        final StreamReceiver.Requests link,
+        final long intervalNs,
+        final PushListener listener,
+        final Consumer<Throwable> failures)
+    {
+        this.listener = listener;
+        this.failures = failures;
+        this.link = link;
+        this.intervalNs = intervalNs;
+        isOfSession = SESSION == kind;
+        history = from.history();
+        nextIndex = from.index();
+        next = from.number();
+        sinceIndex = 0 == next ? nextIndex : 0;
+        firstIndex = sinceIndex;
+        isProgressWanted = 0 != nextIndex;
+        receiver = new StreamReceiver(SourceKind.PUSH, (long)ordinal << Integer.SIZE, WINDOW_LENGTH, intervalNs, this);
+        source = new UnsafeBuffer(new byte[FILTER_FIELD + filter.length]);
+        source.putInt(FILTER_OFFSET_FIELD, filterOffset, LITTLE_ENDIAN);
+        source.putLong(ID_FIELD, id, LITTLE_ENDIAN);
+        source.putBytes(FILTER_FIELD, filter);
+    }
+
+    private void subscribe(final long now)
+    {
+        nowNs = now;
+        subscribedNs = now;
+        final int ofTopic = !isProgressWanted || isProgressRefused ? TOPIC : TOPIC_WITH_PROGRESS;
+        source.putInt(KIND_FIELD, isOfSession ? SESSION : 0 == sinceIndex ? ofTopic : TOPIC_AT_INDEX, LITTLE_ENDIAN);
+        receiver.subscribe(link, 0 == sinceIndex ? next : sinceIndex, source, now);
+    }
+
+    /**
+     * Follows the leader and the session, and asks for more.
+     *
+     * @param newConnects  how often the client has found a leader; 0 while it looks for one.
+     * @param newSessionId of the client; 0 while it has none.
+     * @param identity     of the leader's cluster; 0 if it has none.
+     */
+    int doWork(final long newConnects, final long newSessionId, final long identity, final long now)
+    {
+        nowNs = now;
+        if (isOfSession && newSessionId != sessionId)
+        {
+            // The messages of another session begin with 1.
+            sessionId = newSessionId;
+            source.putLong(ID_FIELD, sessionId, LITTLE_ENDIAN);
+            next = 1;
+            connects = 0;
+            receiver.end();
+        }
+        if (0 == newConnects || (isOfSession ? 0 == sessionId : 0 == identity && 0 != history))
+        {
+            // The receiver keeps the subscription, so that it can end it if the same member leads again.
+            connects = 0;
+            return 0;
+        }
+        if (!isOfSession && 0 != history && identity != history)
+        {
+            tellOtherHistory();
+            return 1;
+        }
+        history = identity;
+        if (newConnects != connects || !receiver.isOpen() && now - subscribedNs >= intervalNs)
+        {
+            // Another leader; or the present one has refused, and may have room now.
+            connects = newConnects;
+            isProgressRefused = false;
+            subscribe(now);
+            return 1;
+        }
+        return receiver.doWork(now);
+    }
+
+    void onStreamData(
+        final StreamDataDecoder data, final DirectBuffer buffer, final int offset, final int length, final long now)
+    {
+        nowNs = now;
+        receiver.onStreamData(data, buffer, offset, length, now);
+        if (receiver.isOpen() && 0 == sinceIndex)
+        {
+            next = receiver.position();
+        }
+        refusal = receiver.isAnswered() ? null : refusal;
+    }
+
+    @Override
+    public void onData(final long position, final DirectBuffer buffer, final int offset, final int length)
+    {
+        final int end = offset + length;
+        int at = offset;
+        while (!isClosed && end - at >= PushRecordDecoder.BLOCK_LENGTH)
+        {
+            record.wrap(buffer, at, PushRecordDecoder.BLOCK_LENGTH, PushRecordDecoder.SCHEMA_VERSION);
+            final int messageOffset = at + PushRecordDecoder.BLOCK_LENGTH;
+            final int messageLength = record.length();
+            if (messageLength < 0 || messageLength > end - messageOffset)
+            {
+                return;
+            }
+            at = messageOffset + BitUtil.align(messageLength, Long.BYTES);
+            if (0 == record.number())
+            {
+                completeBefore = record.index();
+                passTo(record.index());
+            }
+            else if (record.number() >= next && record.index() >= firstIndex)
+            {
+                // Only the record after a message shows that its entry has sent no more. A leader without records of
+                // progress seldom ends a piece within an entry, and the number is exact even then.
+                final boolean isLastOfEntry = end - at < PushRecordDecoder.BLOCK_LENGTH ||
+                    buffer.getLong(at + PushRecordDecoder.indexEncodingOffset(), LITTLE_ENDIAN) > record.index();
+                passTo(isLastOfEntry && isProgressWanted ? record.index() + 1 : record.index());
+                next = record.number() + 1;
+                deliver(buffer, messageOffset, messageLength);
+            }
+        }
+    }
+
+    private void passTo(final long index)
+    {
+        nextIndex = isOfSession ? 0 : Math.max(nextIndex, index);
+    }
+
+    private void deliver(final DirectBuffer buffer, final int offset, final int length)
+    {
+        try
+        {
+            listener.onMessage(record.number(), record.index(), buffer, offset, length);
+        }
+        catch (final Throwable ex)
+        {
+            failures.accept(ex);
+        }
+    }
+
+    @Override
+    public void onEnd(final StreamCode code, final long position)
+    {
+        if (StreamCode.POSITION_GONE == code && position < receiver.position())
+        {
+            tellOtherHistory();
+            return;
+        }
+        if (StreamCode.UNSUPPORTED == code && TOPIC_WITH_PROGRESS == source.getInt(KIND_FIELD, LITTLE_ENDIAN))
+        {
+            isProgressRefused = true;
+            subscribe(nowNs);
+            return;
+        }
+        if (0 != sinceIndex && (StreamCode.ENDED == code || StreamCode.POSITION_GONE == code))
+        {
+            onFound(StreamCode.ENDED == code, position);
+            return;
+        }
+        if (StreamCode.POSITION_GONE != code || position <= next)
+        {
+            refusal = StreamCode.TOO_MANY == code ?
+                "this client or the leader has too many subscriptions" : "the leader refuses the subscription: " + code;
+            return;
+        }
+        final long missed = next;
+        next = position;
+        subscribe(nowNs);
+        tell(() -> listener.onMissed(missed, position - 1));
+    }
+
+    /** The leader knows with which message the subscription begins, or from which index on it has all of them. */
+    private void onFound(final boolean isNumber, final long position)
+    {
+        if (!isNumber)
+        {
+            isAnyMissing = true;
+            sinceIndex = position;
+            subscribe(nowNs);
+            return;
+        }
+        sinceIndex = 0;
+        next = position;
+        subscribe(nowNs);
+        if (isAnyMissing)
+        {
+            tell(() -> listener.onMissed(0, position - 1));
+        }
+    }
+
+    private void tellOtherHistory()
+    {
+        close();
+        tell(() -> listener.onOtherHistory(source.getLong(ID_FIELD, LITTLE_ENDIAN), position()));
+    }
+
+    private void tell(final Runnable call)
+    {
+        try
+        {
+            call.run();
+        }
+        catch (final Throwable ex)
+        {
+            failures.accept(ex);
+        }
+    }
+
+    @Override
+    public Position position()
+    {
+        return new Position(history, nextIndex, next);
+    }
+
+    @Override
+    public long nextNumber()
+    {
+        return next;
+    }
+
+    @Override
+    public String problem()
+    {
+        if (isClosed)
+        {
+            return "the subscription is closed";
+        }
+        if (0 == connects)
+        {
+            return "the client looks for a leader" + absence.get();
+        }
+        return null == refusal && receiver.silenceNs(nowNs) > MAX_UNANSWERED * intervalNs ?
+            "the leader does not answer: it may run a version without messages to clients" : refusal;
+    }
+
+    @Override
+    public void close()
+    {
+        if (!isClosed)
+        {
+            isClosed = true;
+            receiver.end();
+        }
+    }
+
+    /** While it is paused, the receiver grants no further credit. Messages that are in flight still arrive. */
+    public void pause(final boolean isPaused)
+    {
+        receiver.pause(isPaused);
+    }
+
+    /**
+     * The index of the log before which a leader has last said that it has sent all messages; 0 if none has. For a
+     * session, only a leader that hands over its leadership says so.
+     */
+    public long completeBefore()
+    {
+        return completeBefore;
+    }
+
+    public boolean isClosed()
+    {
+        return isClosed;
+    }
+}

@@ -1,0 +1,177 @@
+package io.ukehi.internal.client.session;
+
+import io.ukehi.codecs.client.CommandRecordDecoder;
+import org.agrona.BitUtil;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.util.Random;
+import java.util.TreeMap;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+class CommandWindowTest
+{
+    private static final long SESSION = 5;
+    private static final UnsafeBuffer BYTES = new UnsafeBuffer(new byte[300_000]);
+    private static final int RECORD_LENGTH = CommandWindow.recordLength(8);
+
+    private static void add(final CommandWindow window, final int count)
+    {
+        for (int i = 0; i < count; i++)
+        {
+            window.add(SESSION, CommandHead.PLAIN, BYTES, 0, 8);
+        }
+    }
+
+    @Test
+    void shouldSendEverythingUnansweredAgainInOrder()
+    {
+        final CommandWindow window = new CommandWindow(8, 1_000_000);
+        add(window, 4);
+        for (int i = 1; i <= 4; i++)
+        {
+            assertEquals(i, window.due());
+            // There is room for one record.
+            assertEquals(RECORD_LENGTH, window.take(i, 2 * RECORD_LENGTH - 1));
+        }
+        assertEquals(0, window.due());
+        window.backTo(3);
+        assertEquals(3, window.due());
+        assertTrue(window.remove(2));
+        window.rewind();
+        assertEquals(1, window.due());
+        assertEquals(RECORD_LENGTH, window.take(1, 1000), "the next one is answered");
+        assertEquals(3, window.due());
+        assertEquals(2 * RECORD_LENGTH, window.take(3, 2 * RECORD_LENGTH));
+        window.backTo(4);
+        assertTrue(window.remove(4));
+        assertEquals(0, window.due());
+        assertEquals(1, window.firstUnanswered());
+        assertTrue(window.remove(1));
+        assertEquals(3, window.firstUnanswered());
+        assertFalse(window.remove(1));
+        assertFalse(window.remove(5));
+        assertEquals(1, window.size());
+    }
+
+    @Test
+    void shouldHaveRoomForNoMoreThanItMay()
+    {
+        final CommandWindow window = new CommandWindow(3, 1_000_000);
+        assertTrue(window.hasRoom(8, 10));
+        add(window, 3);
+        assertFalse(window.hasRoom(8, 10));
+        window.remove(2);
+        assertFalse(window.hasRoom(8, 10), "the first one is still to be sent again");
+        window.remove(1);
+        assertTrue(window.hasRoom(8, 10));
+        assertFalse(window.hasRoom(8, 1), "the cluster takes fewer");
+    }
+
+    @Test
+    void shouldTakeOneCommandWhateverItsLengthAndNoMoreBytesThanItMay()
+    {
+        final CommandWindow window = new CommandWindow(100, 256 * 1024);
+        assertTrue(window.hasRoom(300_000, 100));
+        window.add(SESSION, CommandHead.PLAIN, BYTES, 0, 300_000);
+        int count = 1;
+        while (window.hasRoom(60_000, 100))
+        {
+            window.add(SESSION, CommandHead.PLAIN, BYTES, 0, 60_000);
+            count++;
+        }
+        assertTrue(count < 6, "taken " + count);
+    }
+
+    @Test
+    void shouldExpireEachOnceWhenItHasWaitedForTheTimeoutAndNotBefore()
+    {
+        final CommandWindow window = new CommandWindow(4, 1_000_000);
+        assertEquals(0, window.pollExpired(Long.MAX_VALUE, 10));
+        // The clock may be anywhere, and wrap.
+        add(window, 1);
+        assertEquals(0, window.pollExpired(Long.MAX_VALUE - 4, 10));
+        add(window, 1);
+        assertEquals(0, window.pollExpired(Long.MIN_VALUE + 4, 10));
+        assertEquals(1, window.pollExpired(Long.MIN_VALUE + 5, 10));
+        assertEquals(0, window.pollExpired(Long.MIN_VALUE + 13, 10));
+        assertEquals(2, window.pollExpired(Long.MIN_VALUE + 14, 10));
+        assertEquals(0, window.pollExpired(Long.MIN_VALUE + 14, 10));
+    }
+
+    /** Beside a map, which cannot be wrong. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    @Tag("long")
+    void shouldSendTheRecordsOfAllCommandsThatHaveNotEnded(final long seed)
+    {
+        final Random random = new Random(seed);
+        final CommandWindow window = new CommandWindow(64, 1024 * 1024);
+        final TreeMap<Long, byte[]> model = new TreeMap<>();
+        for (int i = 0; i < 10_000; i++)
+        {
+            final int length = random.nextInt(10) > 0 ? random.nextInt(200) : random.nextInt(40_000);
+            if (random.nextBoolean() && window.hasRoom(length, 64))
+            {
+                final byte[] command = new byte[length];
+                random.nextBytes(command);
+                model.put(window.next(), command);
+                window.add(SESSION, CommandHead.PLAIN, new UnsafeBuffer(command), 0, length);
+            }
+            else if (!model.isEmpty())
+            {
+                final long first = model.firstKey();
+                final long sequence = first + random.nextInt((int)(model.lastKey() - first + 1));
+                assertEquals(null != model.remove(sequence), window.remove(sequence));
+            }
+            assertEquals(model.size(), window.size());
+            assertEquals(model.isEmpty() ? window.next() : model.firstKey(), window.firstUnanswered());
+            if (0 == i % 50)
+            {
+                window.rewind();
+                final TreeMap<Long, byte[]> sent = new TreeMap<>();
+                for (long first = window.due(); 0 != first; first = window.due())
+                {
+                    decode(window, first, window.take(first, 1400), sent);
+                }
+                assertEquals(model.keySet(), sent.keySet());
+                model.forEach((sequence, command) -> assertArrayEquals(command, sent.get(sequence)));
+            }
+        }
+    }
+
+    /** Reads records as a node does. */
+    private static void decode(
+        final CommandWindow window, final long first, final int length, final TreeMap<Long, byte[]> commands)
+    {
+        final CommandRecordDecoder record = new CommandRecordDecoder();
+        final int begin = window.offset(first);
+        int at = begin;
+        while (at < begin + length)
+        {
+            record.wrap(
+                window.buffer(), at, CommandRecordDecoder.BLOCK_LENGTH, CommandRecordDecoder.SCHEMA_VERSION);
+            assertEquals(SESSION, record.sessionId());
+            assertEquals(window.firstUnanswered(), record.firstUnanswered());
+            final byte[] command = new byte[record.length() - 3 * Long.BYTES];
+            final int end = at + CommandRecordDecoder.BLOCK_LENGTH + command.length;
+            window.buffer().getBytes(end - command.length, command);
+            assertNull(commands.put(record.sequence(), command));
+            at = BitUtil.align(end, Long.BYTES);
+            for (int i = end; i < at; i++)
+            {
+                assertEquals(0, window.buffer().getByte(i), "padding");
+            }
+        }
+        assertEquals(begin + length, at);
+        assertTrue(length <= 1400 || commands.lastKey() == first, "only a single command may be longer");
+    }
+}
