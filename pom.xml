@@ -21,6 +21,7 @@
         <module>codecs</module>
         <module>engine/api</module>
         <module>engine/core</module>
+        <module>engine/transport</module>
         <module>engine/client</module>
         <module>engine/node</module>
         <module>engine/tables</module>
@@ -78,6 +79,7 @@
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-engine</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-api</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-core</artifactId><version>${project.version}</version></dependency>
+            <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-transport</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-client</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-node</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-tables</artifactId><version>${project.version}</version></dependency>
@@ -89,6 +91,7 @@
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-micrometer</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-api</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-core</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+            <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-transport</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-client</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-node</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-tables</artifactId><version>${project.version}</version><type>test-jar</type></dependency>

@@ -35,6 +35,7 @@
 
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-api</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-transport</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-client</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-node</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-tables</artifactId><type>test-jar</type><scope>test</scope></dependency>
@@ -141,6 +142,7 @@
                                 <sync todir="${project.build.directory}/sources" overwrite="true">
                                     <fileset dir="api/src/main/java"/>
                                     <fileset dir="core/src/main/java"/>
+                                    <fileset dir="transport/src/main/java"/>
                                     <fileset dir="client/src/main/java"/>
                                     <fileset dir="node/src/main/java"/>
                                     <fileset dir="tables/src/main/java"/>

@@ -8,6 +8,8 @@
     <description>Sends commands and queries to a cluster, and follows its log. It includes the media driver's setup and security.</description>
 
     <dependencies>
+        <!-- This jar has its classes, because released scripts name only this jar. -->
+        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-transport</artifactId><scope>provided</scope></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-api</artifactId></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-codecs</artifactId></dependency>
         <dependency><groupId>io.aeron</groupId><artifactId>aeron-client</artifactId></dependency>
@@ -15,10 +17,32 @@
 
         <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-api</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-transport</artifactId><type>test-jar</type><scope>test</scope></dependency>
     </dependencies>
 
     <build>
+        <resources><resource><directory>../transport/target/classes</directory></resource></resources>
         <plugins>
+            <plugin>
+                <!-- Removes the classes that the transport no longer has, as in ../pom.xml. -->
+                <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId>
+                <executions>
+                    <execution><id>readable-jar</id><phase>none</phase></execution>
+                    <execution>
+                        <id>transport</id>
+                        <phase>generate-test-sources</phase>
+                        <goals><goal>run</goal></goals>
+                        <configuration>
+                            <target>
+                                <sync todir="${project.build.outputDirectory}/io/ukehi/internal">
+                                    <fileset dir="../transport/target/classes/io/ukehi/internal"/>
+                                    <preserveintarget><include name="client/**"/></preserveintarget>
+                                </sync>
+                            </target>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
                 <executions><execution><id>fixtures</id><phase>package</phase></execution></executions>
