@@ -301,6 +301,7 @@ class ArchitectureTest
             "ReadIndex",
             "Repair",
             "SnapshotDigests").map(row -> List.of(row.split(" "))).toList();
+        final Set<String> connectors = Set.of("Raft", "CheckChannel", "SnapshotControl");
         final String consensus = packageOf("internal.consensus");
         final Function<JavaClass, String> file = type -> type.getName().replaceAll(".*\\.|\\$.*", "");
         for (final List<String> part : parts)
@@ -308,7 +309,7 @@ class ArchitectureTest
             classes().that().resideInAPackage(consensus)
                 .and(describe("are in " + part, c -> part.contains(file.apply(c))))
                 .should().onlyHaveDependentClassesThat(describe("are of the same part, connect them, or are outside",
-                    user -> part.contains(file.apply(user)) || "Raft".equals(file.apply(user)) ||
+                    user -> part.contains(file.apply(user)) || connectors.contains(file.apply(user)) ||
                         !resideInAPackage(consensus).test(user)))
                 .check(ENGINE);
         }

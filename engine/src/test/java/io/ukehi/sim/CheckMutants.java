@@ -67,7 +67,7 @@ final class CheckMutants
             new Mutant("a replay takes every slow digest", 98, "internal/checks/Digester",
                 "costNs() > SLOW_NS", "false"),
             new Mutant("a slow digest is left out at the last result", 98, "internal/checks/Checks",
-                "index < raft.findings().result().index()", "index <= raft.findings().result().index()"),
+                "index < findings.result().index()", "index <= findings.result().index()"),
             new Mutant("an idle leader goes on checking", 99, "internal/checks/Recorder",
                 "coveredIndex = index;", ""));
     }
@@ -97,7 +97,7 @@ final class CheckMutants
             new Mutant("a truncated failure stays in force", 101, "internal/raft/Findings",
                 "failures.getLast().position >= fromIndex", "false"),
             new Mutant("a report from before a recorded failure counts", 101, "internal/checks/Tally",
-                "report.commitIndex < raft.findings().failuresEnd()", "false"),
+                "report.commitIndex < findings.failuresEnd()", "false"),
             new Mutant("a member that throws alone goes on", 102, "internal/checks/Failures",
                 "if (!policy.accepted().contains(index))", "if (false)"),
             new Mutant("failures of different calls count together", 102, "internal/checks/Tally",

@@ -128,12 +128,12 @@ final class NodeRules
     void beforeCycle(final Raft raft)
     {
         committedIndex = raft.commitIndex();
-        installedIndex = raft.installedSnapshotIndex();
+        installedIndex = raft.snapshots().installedIndex();
     }
 
     void checkApplied(final Replica replica)
     {
-        final long installed = replica.raft().installedSnapshotIndex();
+        final long installed = replica.raft().snapshots().installedIndex();
         Violation.check(installed == installedIndex || committedIndex < installed,
             "a snapshot is installed only if it is of more than is committed here", node.id(), committedIndex);
         final long applied = replica.appliedIndex();

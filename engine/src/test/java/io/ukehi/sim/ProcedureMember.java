@@ -159,12 +159,12 @@ final class ProcedureMember extends SteppedMember
     private void checkTransfers()
     {
         final Raft raft = replica.raft();
-        if (raft.installedSnapshotIndex() > installedIndex)
+        if (raft.snapshots().installedIndex() > installedIndex)
         {
             Violation.check(raft.term() != installedTerm || installedBeginStep <= world.weather.lastStormStep ||
                 world.has(Feature.TIGHT_DISKS), "one snapshot is enough for a member that comes closer", id,
-                raft.installedSnapshotIndex());
-            installedIndex = raft.installedSnapshotIndex();
+                raft.snapshots().installedIndex());
+            installedIndex = raft.snapshots().installedIndex();
             installedTerm = raft.term();
             installedBeginStep = beginStep;
             if (0 != beginStep && world.steps - beginStep > SLOW_TRANSFER_STEPS)

@@ -26,7 +26,7 @@ final class ProcedureMutants
             new Mutant("a member votes before it has applied the log", 121, "internal/consensus/Reconfiguration",
                 " && check.hasPassed(id, begunIndex, peer.isOccupied)", ""),
             new Mutant("the log after a sent snapshot is not kept", 122, "internal/replica/Retention",
-                "raft.neededAfterSnapshotsFrom()", "Long.MAX_VALUE"),
+                "raft.snapshots().neededAfterSnapshotsFrom()", "Long.MAX_VALUE"),
             new Mutant("the log is set aside before the doubt is recorded", 123, "internal/replica/MemberStart",
                 List.of(new Mutant.Edit(setAside, ""),
                 new Mutant.Edit("directory.doubt().raise(", setAside + " directory.doubt().raise("))))

@@ -137,8 +137,9 @@ final class RebootRules
         final Raft raft = member.replica.raft();
         if (RebootSettings.Absence.SHORT == settings.absence() && !settings.isDiskSmall() && awayTerm == raft.term())
         {
-            Violation.check(0 == raft.installedSnapshotIndex(),
-                "a member gets the log if that is shorter than a snapshot", member.id, raft.installedSnapshotIndex());
+            Violation.check(0 == raft.snapshots().installedIndex(),
+                "a member gets the log if that is shorter than a snapshot", member.id,
+                raft.snapshots().installedIndex());
         }
     }
 

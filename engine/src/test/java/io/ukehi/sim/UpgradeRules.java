@@ -268,7 +268,7 @@ final class UpgradeRules implements Ledger.Observer
     void afterCycle()
     {
         observe();
-        final long resultIndex = member.replica.raft().findings().result().index();
+        final long resultIndex = member.replica.raft().checks().findings().result().index();
         check(resultIndex < log.firstIndex() || null != newestResult() && resultIndex == newestResult().index(),
             "a member goes by no result that has left its log", resultIndex);
         check(reportedIndex == ledger.thrownIndex, "the operator hears of each exception", ledger.thrownIndex);

@@ -366,9 +366,9 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         counters.stage(NodeCounters.Kind.COMMIT_INDEX, raft.commitIndex());
         counters.stage(NodeCounters.Kind.APPLIED_INDEX, replica.appliedIndex());
         counters.stage(NodeCounters.Kind.SNAPSHOT_INDEX, replica.snapshotIndex());
-        counters.stage(NodeCounters.Kind.SNAPSHOT_SENT_BYTES, raft.snapshotBytesSent());
+        counters.stage(NodeCounters.Kind.SNAPSHOT_SENT_BYTES, raft.snapshots().bytesSent());
         counters.stage(NodeCounters.Kind.SNAPSHOT_RECEIVED_PERCENT, replica.snapshotReceivedPercent());
-        counters.stage(NodeCounters.Kind.SNAPSHOT_SENT_PERCENT, raft.snapshotSentPercent());
+        counters.stage(NodeCounters.Kind.SNAPSHOT_SENT_PERCENT, raft.snapshots().sentPercent());
         counters.stage(NodeCounters.Kind.SNAPSHOT_TAKEN_BYTES, replica.snapshotTakenBytes());
         counters.stage(NodeCounters.Kind.SNAPSHOT_LOADED_PERCENT, replica.snapshotLoadedPercent());
         counters.stage(NodeCounters.Kind.REPLAY_TO_INDEX, replica.replayToIndex());

@@ -161,7 +161,7 @@ final class ReplicaEvents extends ClientReplies
     {
         errors.onError(new IllegalStateException("the states of members differ at index " + index +
             ": their state machines are of different versions or not deterministic, or memory is faulty." +
-            (replica().raft().digests().isDisputed() ? " No majority has one state: member " + memberId +
+            (replica().raft().snapshots().digests().isDisputed() ? " No majority has one state: member " + memberId +
             " answers only stale queries until one has" : "")));
     }
 

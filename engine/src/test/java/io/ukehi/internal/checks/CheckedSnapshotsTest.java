@@ -157,7 +157,7 @@ class CheckedSnapshotsTest extends ThreeMembers
         for (int ms = 0; ms < 1000; ms++)
         {
             run(1);
-            assertFalse(two.replica.raft().isOtherVoterOccupied(false));
+            assertFalse(two.replica.raft().snapshots().isOtherVoterOccupied(false));
         }
     }
 

@@ -100,7 +100,7 @@ class ChecksTest extends ThreeMembers
         final Digests digests = new Digests().reset(checkIndex).set(Digests.Part.MACHINE, 1);
         for (final int id : List.of(2, 3))
         {
-            final Message report = raft.message(Message.Type.CHECK_REPORT, id);
+            final Message report = raft.checks().message(Message.Type.CHECK_REPORT, id);
             report.term = raft.term() + 1;
             report.commitIndex = checkIndex + 1;
             raft.step(report.body(digests.buffer(), 0, Digests.LENGTH));
@@ -243,7 +243,7 @@ class ChecksTest extends ThreeMembers
     {
         begin(new Build().fee("2"), new Build(), new Build());
         final long index = offer("pay");
-        while (one.replica.raft().findings().result().index() < index)
+        while (one.replica.raft().checks().findings().result().index() < index)
         {
             run(1);
         }

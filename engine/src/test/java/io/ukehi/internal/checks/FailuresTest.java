@@ -90,7 +90,7 @@ class FailuresTest extends ThreeMembers
     {
         begin(FailuresTest::faulty);
         final long index = offer("pay");
-        while (null == one.replica.raft().findings().nextFailure())
+        while (null == one.replica.raft().checks().findings().nextFailure())
         {
             run(1);
         }
@@ -149,7 +149,7 @@ class FailuresTest extends ThreeMembers
             run(1);
         }
         assertTrue(three.replica.raft().commitIndex() > index);
-        assertNull(three.replica.raft().findings().nextFailure());
+        assertNull(three.replica.raft().checks().findings().nextFailure());
         three.start(new Build());
     }
 
@@ -269,7 +269,7 @@ class FailuresTest extends ThreeMembers
             run(1);
             if (three.replica.snapshotLoadedPercent() >= 0)
             {
-                hasRecordWhileLoading |= null != three.replica.raft().findings().nextFailure();
+                hasRecordWhileLoading |= null != three.replica.raft().checks().findings().nextFailure();
                 assertEquals(0, three.replica.checks().differentIndex(), "the index of a difference");
                 assertEquals(0, three.replica.checks().undecidedIndex(), "the index of a wait");
             }

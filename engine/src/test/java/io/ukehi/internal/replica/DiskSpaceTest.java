@@ -246,7 +246,7 @@ class DiskSpaceTest
         final long attempt = member.sender.snapshots().stream().filter(line -> line.startsWith("offer")).count();
         member.raft.step(
             Messages.snapshotStatus(LEARNER, SnapshotStatus.INSTALLED, member.raft.term(), attempt, sent, 0, 0));
-        assertEquals(sent + 1, member.raft.neededFrom(sent + 1, sent + 1), "the transfer has ended");
+        assertEquals(sent + 1, member.raft.snapshots().neededFrom(sent + 1, sent + 1), "the transfer has ended");
         member.run(LOOKS);
         assertTrue(member.log.firstIndex() <= sent + 1, "the log begins with " + member.log.firstIndex());
     }

@@ -5,6 +5,7 @@ import io.ukehi.internal.raft.ClusterVersion;
 import io.ukehi.internal.raft.DifferentStateException;
 import io.ukehi.internal.raft.Digests;
 import io.ukehi.internal.raft.DoubtStore;
+import io.ukehi.internal.raft.Findings;
 import io.ukehi.internal.raft.Message;
 import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.statemachine.CommandApplier;
@@ -40,6 +41,7 @@ public final class Checks implements EntryWatcher
 
     private final int memberId;
     private final Raft raft;
+    private final Findings findings;
     private final RaftLog log;
     private final CommandApplier applier;
     private final CheckPolicy policy;
@@ -78,6 +80,7 @@ public final class Checks implements EntryWatcher
     {
         this.memberId = memberId;
         this.raft = raft;
+        this.findings = raft.checks().findings();
         this.log = log;
         this.applier = applier;
         this.policy = policy;
@@ -88,10 +91,10 @@ public final class Checks implements EntryWatcher
         failures = new Failures(memberId, raft, log, applier, policy, reports, comparison, listener);
         recorder = new Recorder(raft, policy, reports, digester, applier.failedCalls());
         newcomers = new Newcomers(raft, log, reports, recorder, digester, comparison);
-        applier.failedCalls().follow(raft.findings(), policy.skipped());
+        applier.failedCalls().follow(findings, policy.skipped());
         applier.watchBy(this);
-        raft.checkMessages(this::onMessage);
-        raft.newcomers(newcomers);
+        raft.checks().receiveWith(this::onMessage);
+        raft.checks().newcomers(newcomers);
     }
 
     /** The state machine has started. */
@@ -167,7 +170,7 @@ public final class Checks implements EntryWatcher
     public boolean onCheck(final long index)
     {
         comparison.onCheck(index);
-        if (digester.isSlow() && index < raft.findings().result().index())
+        if (digester.isSlow() && index < findings.result().index())
         {
             digester.leaveOut();
             return true;
@@ -176,7 +179,7 @@ public final class Checks implements EntryWatcher
         // A slow digest keeps the other members as busy, so their silence is no reason for an election.
         raft.listening().onCommand();
         reports.onChanged();
-        comparison.withResult(raft.findings().result(), isReplaying, nowNs);
+        comparison.withResult(findings.result(), isReplaying, nowNs);
         for (final int id : raft.configuration().members())
         {
             if (id != memberId)
@@ -205,7 +208,7 @@ public final class Checks implements EntryWatcher
     /** The last entry that a start applies before the member hears from a leader. */
     public long replayTo()
     {
-        return mayBeFarBehind() ? Math.min(raft.commitIndex(), raft.findings().result().index()) : raft.commitIndex();
+        return mayBeFarBehind() ? Math.min(raft.commitIndex(), findings.result().index()) : raft.commitIndex();
     }
 
     /**
@@ -243,7 +246,7 @@ public final class Checks implements EntryWatcher
             reachedIndex = Math.max(reachedIndex, soughtIndex);
             soughtIndex = leaderIndex;
         }
-        return Math.min(commitIndex, Math.max(reachedIndex, raft.findings().result().index()));
+        return Math.min(commitIndex, Math.max(reachedIndex, findings.result().index()));
     }
 
     /**
@@ -274,7 +277,7 @@ public final class Checks implements EntryWatcher
     {
         if (!failures.isContradicted())
         {
-            comparison.withResult(raft.findings().result(), isReplaying, nowNs);
+            comparison.withResult(findings.result(), isReplaying, nowNs);
         }
     }
 
@@ -370,7 +373,7 @@ public final class Checks implements EntryWatcher
     /** Whether the member catches up after its start, and has yet to pass a result that is in its log. */
     public boolean isVerifying()
     {
-        return policy.isOn() && applier.appliedIndex() < Math.min(catchUpIndex, raft.findings().result().index());
+        return policy.isOn() && applier.appliedIndex() < Math.min(catchUpIndex, findings.result().index());
     }
 
     /** Whether the state may be shown to anybody now. */
@@ -400,7 +403,7 @@ public final class Checks implements EntryWatcher
     /** Whether members have different states, by checks or by snapshots, and no majority has one of them. */
     public boolean isDisputed()
     {
-        return isDisputedByCheck() || raft.digests().isDisputed();
+        return isDisputedByCheck() || raft.snapshots().digests().isDisputed();
     }
 
     /** Whether a check has found the dispute, so that no snapshot may have the disputed state yet. */
@@ -416,7 +419,7 @@ public final class Checks implements EntryWatcher
         {
             return applier.appliedIndex();
         }
-        return comparison.isDisputed(nowNs) ? comparison.disputedIndex : raft.digests().disputedIndex();
+        return comparison.isDisputed(nowNs) ? comparison.disputedIndex : raft.snapshots().digests().disputedIndex();
     }
 
     /** The failed entry at which this member has waited for a majority for seconds; otherwise 0. */

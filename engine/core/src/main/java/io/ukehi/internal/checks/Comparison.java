@@ -4,6 +4,7 @@ import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.raft.DifferentStateException;
 import io.ukehi.internal.raft.Digests;
 import io.ukehi.internal.raft.Digests.Part;
+import io.ukehi.internal.raft.Findings;
 import org.agrona.collections.IntHashSet;
 
 /**
@@ -25,6 +26,7 @@ final class Comparison
 
     private final int memberId;
     private final Raft raft;
+    private final Findings findings;
     private final CheckPolicy policy;
     private final Digester digester;
     private final Trail trail;
@@ -73,6 +75,7 @@ final class Comparison
     {
         this.memberId = memberId;
         this.raft = raft;
+        this.findings = raft.checks().findings();
         this.policy = policy;
         this.digester = digester;
         this.trail = trail;
@@ -117,7 +120,7 @@ final class Comparison
         verifiedIndex = own.index();
         if (!own.isBlank() && !result.isBlank())
         {
-            raft.digests().onAgreed(verifiedIndex);
+            raft.snapshots().digests().onAgreed(verifiedIndex);
         }
     }
 
@@ -135,7 +138,7 @@ final class Comparison
     void accept(final String departure)
     {
         hasAccepted = true;
-        acceptedIndex = Math.max(1, raft.findings().result().index());
+        acceptedIndex = Math.max(1, findings.result().index());
         if (otherStates.add(RECORD))
         {
             stateDifferences++;
@@ -265,7 +268,7 @@ final class Comparison
             "results now count: stop the rollout, and look at these entries. If the builds are the same, the state " +
             "machine is not deterministic, or memory is faulty. Replace the member if it stops with every build. " +
             "To change the past on purpose, stop all members and start them with ukehi.check.accept=" +
-            acceptFrom + "-" + Math.max(fromIndex, raft.findings().result().index()) +
+            acceptFrom + "-" + Math.max(fromIndex, findings.result().index()) +
             " (see the manual's page \"Changing your state machine\")", cause);
     }
 

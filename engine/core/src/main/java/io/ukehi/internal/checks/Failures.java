@@ -1,5 +1,6 @@
 package io.ukehi.internal.checks;
 
+import io.ukehi.internal.consensus.CheckChannel;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.raft.ClusterVersion;
 import io.ukehi.internal.raft.DifferentStateException;
@@ -27,6 +28,8 @@ final class Failures
 
     private final int memberId;
     private final Raft raft;
+    private final CheckChannel channel;
+    private final Findings findings;
     private final RaftLog log;
     private final CommandApplier applier;
     private final CheckPolicy policy;
@@ -60,6 +63,8 @@ final class Failures
     {
         this.memberId = memberId;
         this.raft = raft;
+        this.channel = raft.checks();
+        this.findings = raft.checks().findings();
         this.log = log;
         this.applier = applier;
         this.policy = policy;
@@ -99,20 +104,20 @@ final class Failures
 
     private boolean isNextUncommitted()
     {
-        final Findings.Recorded next = raft.findings().nextFailure();
+        final Findings.Recorded next = findings.nextFailure();
         return null != next && next.position() > raft.commitIndex();
     }
 
     private long nextIndex()
     {
-        final Findings.Recorded next = raft.findings().nextFailure();
+        final Findings.Recorded next = findings.nextFailure();
         return null == next ? Long.MAX_VALUE : next.failure().index();
     }
 
     /** Whether this member has treated an entry otherwise than the log says, which may not be committed yet. */
     boolean isContradicted()
     {
-        final Findings.Recorded next = raft.findings().nextFailure();
+        final Findings.Recorded next = findings.nextFailure();
         return null != next && next.failure().index() <= applier.appliedIndex() &&
             next.failure().index() > loadedIndex && !next.failure().equals(applier.undecidedFailure());
     }
@@ -130,22 +135,22 @@ final class Failures
             onFailed(own, isReplaying);
         }
         noteWait(own, nowNs);
-        while (nextIndex() <= loadedIndex && raft.findings().nextFailure().position() <= raft.commitIndex())
+        while (nextIndex() <= loadedIndex && findings.nextFailure().position() <= raft.commitIndex())
         {
-            raft.findings().onFailureFollowed();
+            findings.onFailureFollowed();
         }
         if (nextIndex() <= applier.appliedIndex())
         {
-            return follow(raft.findings().nextFailure(), own, isReplaying);
+            return follow(findings.nextFailure(), own, isReplaying);
         }
-        if (null != own && (raft.findings().result().index() > own.index() || null != raft.findings().nextFailure()))
+        if (null != own && (findings.result().index() > own.index() || null != findings.nextFailure()))
         {
             depart(own.index(), "a majority has applied it, but it " + (null == applier.failedCalls().thrown() ?
                 "was skipped here. Start the member again, without this entry in ukehi.skip.entry if that is set" :
                 "throws here: " + applier.failedCalls().thrown().getCause()));
             return goOn(isReplaying);
         }
-        if (null != own && nowNs - waitingSinceNs >= raft.heartbeatIntervalNs())
+        if (null != own && nowNs - waitingSinceNs >= channel.heartbeatIntervalNs())
         {
             reports.want(own.index());
             tellOfLongWait(own.index(), nowNs);
@@ -178,7 +183,7 @@ final class Failures
         {
             toldIndex = index;
             final int awaitedId = ClusterVersion.hasChecks(raft.configuration()) ?
-                ClusterVersion.NOBODY : raft.clusterVersion().awaitedMember();
+                ClusterVersion.NOBODY : channel.clusterVersion().awaitedMember();
             listener.onUndecided("member " + memberId + " applies nothing and answers no query until a majority has " +
                 "decided about entry " + index + ", which has failed or was skipped here. " +
                 (ClusterVersion.NOBODY == awaitedId ?
@@ -224,7 +229,7 @@ final class Failures
             }
             depart(index, "other calls of the state machine have failed on a majority than here");
         }
-        raft.findings().onFailureFollowed();
+        findings.onFailureFollowed();
         return null != own && own.index() == index ? goOn(isReplaying) : 1;
     }
 

@@ -3,8 +3,10 @@ package io.ukehi.internal.checks;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.raft.ClusterVersion;
 import io.ukehi.internal.raft.Digests;
+import io.ukehi.internal.raft.Findings;
 import io.ukehi.internal.raft.NewcomerCheck;
 import io.ukehi.internal.raft.RaftLog;
+
 import java.util.ArrayDeque;
 
 /**
@@ -24,6 +26,7 @@ final class Newcomers implements NewcomerCheck
 
     long nowNs;
     private final Raft raft;
+    private final Findings findings;
     private final RaftLog log;
     private final Reports reports;
     private final Recorder recorder;
@@ -46,6 +49,7 @@ final class Newcomers implements NewcomerCheck
     {
         this.comparison = comparison;
         this.raft = raft;
+        this.findings = raft.checks().findings();
         this.log = log;
         this.reports = reports;
         this.recorder = recorder;
@@ -110,7 +114,7 @@ final class Newcomers implements NewcomerCheck
 
     private void noteResult()
     {
-        final Digests result = raft.findings().result();
+        final Digests result = findings.result();
         if (result.index() > (results.isEmpty() ? askedIndex : results.getLast().index()))
         {
             results.add((MAX_RESULTS == results.size() ? results.remove() : new Digests()).copy(result));
@@ -126,7 +130,7 @@ final class Newcomers implements NewcomerCheck
     public long progressOf(final int memberId)
     {
         // A member that only keeps up with checks that have no result gets no closer to a vote.
-        return Math.min(reports.of(memberId).digests.index(), raft.findings().result().index());
+        return Math.min(reports.of(memberId).digests.index(), findings.result().index());
     }
 
     /** A member needs two digests to find that they are slow, and then takes that of the newest result. */

@@ -1,9 +1,11 @@
 package io.ukehi.internal.checks;
 
+import io.ukehi.internal.consensus.CheckChannel;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.raft.Digests;
 import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.Failure;
+import io.ukehi.internal.raft.Findings;
 import io.ukehi.internal.statemachine.FailedCalls;
 import io.ukehi.raft.Role;
 import org.agrona.DirectBuffer;
@@ -27,6 +29,8 @@ final class Recorder
     private static final long RETRY_NS = 5_000_000;
 
     private final Raft raft;
+    private final CheckChannel channel;
+    private final Findings findings;
     private final CheckPolicy policy;
     private final Reports reports;
     private final Digester digester;
@@ -62,6 +66,8 @@ final class Recorder
         final FailedCalls calls)
     {
         this.raft = raft;
+        this.channel = raft.checks();
+        this.findings = raft.checks().findings();
         this.policy = policy;
         this.reports = reports;
         this.digester = digester;
@@ -119,7 +125,7 @@ final class Recorder
 
     private boolean isOpen()
     {
-        return checkIndex > raft.findings().result().index();
+        return checkIndex > findings.result().index();
     }
 
     private int recordResult(final long nowNs)
@@ -134,7 +140,7 @@ final class Recorder
             result = tally.partialResult(checkIndex);
             partialNs = isPartial ? partialNs : nowNs;
             isPartial = null != result;
-            if (!isPartial || nowNs - partialNs < raft.heartbeatIntervalNs())
+            if (!isPartial || nowNs - partialNs < channel.heartbeatIntervalNs())
             {
                 return 0;
             }
@@ -174,7 +180,7 @@ final class Recorder
 
     private boolean isWanted()
     {
-        return wantedIndex > raft.findings().result().index();
+        return wantedIndex > findings.result().index();
     }
 
     /** Time until there is work; {@link Long#MAX_VALUE} if none is known. */
@@ -192,7 +198,7 @@ final class Recorder
         {
             return 0;
         }
-        return isPartial ? partialNs + raft.heartbeatIntervalNs() - nowNs : untilCheckNs(nowNs);
+        return isPartial ? partialNs + channel.heartbeatIntervalNs() - nowNs : untilCheckNs(nowNs);
     }
 
     private long untilCheckNs(final long nowNs)

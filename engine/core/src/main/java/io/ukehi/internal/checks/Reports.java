@@ -1,8 +1,10 @@
 package io.ukehi.internal.checks;
 
+import io.ukehi.internal.consensus.CheckChannel;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.raft.Digests;
 import io.ukehi.internal.raft.Failure;
+import io.ukehi.internal.raft.Findings;
 import io.ukehi.internal.raft.Message;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -16,6 +18,8 @@ final class Reports
     final Report own = new Report();
 
     private final Raft raft;
+    private final CheckChannel channel;
+    private final Findings findings;
     private final int memberId;
     private final Int2ObjectHashMap<Report> byMember = new Int2ObjectHashMap<>();
     private final UnsafeBuffer body = new UnsafeBuffer(new byte[Digests.LENGTH + Failure.MAX_LENGTH]);
@@ -27,6 +31,8 @@ final class Reports
     Reports(final Raft raft, final int memberId)
     {
         this.raft = raft;
+        this.channel = raft.checks();
+        this.findings = raft.checks().findings();
         this.memberId = memberId;
         byMember.put(memberId, own);
     }
@@ -84,8 +90,8 @@ final class Reports
             return 0;
         }
         final boolean isWaiting = null != own.failure ||
-            Math.max(own.digests.index(), own.wantedIndex) > raft.findings().result().index();
-        return isWaiting ? sentNs + raft.heartbeatIntervalNs() - nowNs : Long.MAX_VALUE;
+            Math.max(own.digests.index(), own.wantedIndex) > findings.result().index();
+        return isWaiting ? sentNs + channel.heartbeatIntervalNs() - nowNs : Long.MAX_VALUE;
     }
 
     /** Sends the report if that is due. The member must have followed the failures in its log. Returns work done. */
@@ -105,10 +111,10 @@ final class Reports
         {
             if (id != memberId)
             {
-                final Message message = raft.message(Message.Type.CHECK_REPORT, id).body(body, 0, length);
+                final Message message = channel.message(Message.Type.CHECK_REPORT, id).body(body, 0, length);
                 message.commitIndex = own.commitIndex;
                 message.index = own.wantedIndex;
-                raft.send(message);
+                channel.send(message);
             }
         }
         return 1;

@@ -5,6 +5,7 @@ import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.Digests;
 import io.ukehi.internal.raft.Digests.Part;
 import io.ukehi.internal.raft.Failure;
+import io.ukehi.internal.raft.Findings;
 
 /**
  * Finds what a majority of the voters has reported, of both sets during a change. The leader's report counts as one.
@@ -21,12 +22,14 @@ final class Tally
     }
 
     private final Raft raft;
+    private final Findings findings;
     private final Reports reports;
     private final Digests result = new Digests();
 
     Tally(final Raft raft, final Reports reports)
     {
         this.raft = raft;
+        this.findings = raft.checks().findings();
         this.reports = reports;
     }
 
@@ -105,7 +108,7 @@ final class Tally
 
     private boolean answers(final Report report, final Question question, final long checkIndex)
     {
-        if (report.commitIndex < raft.findings().failuresEnd())
+        if (report.commitIndex < findings.failuresEnd())
         {
             return false;
         }
@@ -115,7 +118,7 @@ final class Tally
             return false;
         }
         return Question.FAILURE != question ? report.digests.index() == checkIndex :
-            null != report.failure && report.failure.index() > raft.findings().result().index() &&
+            null != report.failure && report.failure.index() > findings.result().index() &&
             report.failure.index() <= raft.commitIndex();
     }
 

@@ -1,5 +1,6 @@
 package io.ukehi.internal.checks;
 
+import io.ukehi.internal.consensus.CheckChannel;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.raft.Message;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -18,7 +19,7 @@ final class Trail
     private static final int ENTRIES = 1 << 17;
     private static final int STEPS = 128;
 
-    private final Raft raft;
+    private final CheckChannel channel;
     private final UnsafeBuffer samples = new UnsafeBuffer(new byte[(STEPS + 1) * Integer.BYTES]);
     /** Null unless the member keeps a trail. */
     private int[] digests;
@@ -28,7 +29,7 @@ final class Trail
 
     Trail(final Raft raft)
     {
-        this.raft = raft;
+        this.channel = raft.checks();
     }
 
     void keep()
@@ -79,10 +80,10 @@ final class Trail
         {
             samples.putInt(step * Integer.BYTES, digests[(int)indexOf(step, from, to) & ENTRIES - 1], LITTLE_ENDIAN);
         }
-        final Message message = raft.message(Message.Type.DIGEST_TRAIL, peerId).body(samples, 0, samples.capacity());
+        final Message message = channel.message(Message.Type.DIGEST_TRAIL, peerId).body(samples, 0, samples.capacity());
         message.fromIndex = from;
         message.toIndex = to;
-        raft.send(message);
+        channel.send(message);
     }
 
     private static long indexOf(final int step, final long from, final long to)

@@ -43,7 +43,7 @@ final class Follower
     private long heartbeatSequence;
     /** The leader's commit index, as far as known. */
     long leaderCommitIndex;
-    /** As {@link Raft#deferCommitted}. */
+    /** As {@link SnapshotControl#deferCommitted}. */
     boolean isDeferring;
     private boolean hasDeferred;
     private long ackedIndex;

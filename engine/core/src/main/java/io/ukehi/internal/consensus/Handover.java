@@ -21,7 +21,6 @@ final class Handover
     private boolean hasAsked;
     /** Until then the target is not asked while readers still wait for messages. */
     private long patienceEndNs;
-    boolean areReadersWaiting;
 
     Handover(final RaftState state, final Replicators replicators)
     {
@@ -111,7 +110,7 @@ final class Handover
     void doWork()
     {
         if (NO_TARGET != target && state.nowNs() - askDueNs >= 0 &&
-            (!areReadersWaiting || state.nowNs() - patienceEndNs >= 0) &&
+            (!state.listener.areReadersWaiting() || state.nowNs() - patienceEndNs >= 0) &&
             replicators.of(target).matchIndex() == state.log.lastIndex() && ask(target))
         {
             askDueNs = state.nowNs() + state.config.heartbeatIntervalNs;

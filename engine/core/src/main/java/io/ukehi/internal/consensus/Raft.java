@@ -10,21 +10,16 @@ import io.ukehi.internal.raft.ClusterVersion;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.DoubtStore;
 import io.ukehi.internal.raft.EntryType;
-import io.ukehi.internal.raft.Findings;
 import io.ukehi.internal.raft.HardStateStore;
 import io.ukehi.internal.raft.Introduction;
 import io.ukehi.internal.raft.Message;
-import io.ukehi.internal.raft.NewcomerCheck;
 import io.ukehi.internal.raft.PeerHandler;
 import io.ukehi.internal.raft.PeerSender;
 import io.ukehi.internal.raft.RaftEvents;
 import io.ukehi.internal.raft.RaftListener;
 import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.raft.Refusal;
-import io.ukehi.internal.raft.SnapshotSink;
-import io.ukehi.internal.raft.SnapshotSource;
 import io.ukehi.raft.Role;
-import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 
 /**
@@ -50,7 +45,8 @@ public final class Raft implements PeerHandler
     private final RulesControl rules;
     private final Repair repair;
     private final SnapshotDigests digests;
-    private Consumer<Message> checks = message -> {};
+    private final CheckChannel checks;
+    private final SnapshotControl snapshots;
     private boolean isStarted;
     private boolean isReplacedForGood;
 
@@ -81,6 +77,8 @@ public final class Raft implements PeerHandler
         this.follower = new Follower(state, doubt, tokens);
         this.repair = new Repair(state);
         this.digests = new SnapshotDigests(state);
+        this.checks = new CheckChannel(state, leadership.plan);
+        this.snapshots = new SnapshotControl(state, leadership.replicators, follower, introductions, digests);
         state.onRoleChange = reads::onRoleChange;
     }
 
@@ -168,11 +166,6 @@ public final class Raft implements PeerHandler
     public long longestTimeoutNs()
     {
         return state.longestTimeoutNs();
-    }
-
-    public long heartbeatIntervalNs()
-    {
-        return state.config.heartbeatIntervalNs;
     }
 
     /** The clock that elections go by. It has to know why a cycle began late. */
@@ -318,12 +311,6 @@ public final class Raft implements PeerHandler
         return state.isLeader() && leadership.handover.toSuccessor();
     }
 
-    /** While readers wait for messages that only this leader may have, a transfer waits for half of its time. */
-    public void readersWaiting(final boolean areWaiting)
-    {
-        leadership.handover.areReadersWaiting = areWaiting;
-    }
-
     /** Whether a transfer of leadership is in progress. */
     public boolean isTransferring()
     {
@@ -423,7 +410,7 @@ public final class Raft implements PeerHandler
                 repair.onReply(message);
             }
             case SNAPSHOT_DIGEST -> digests.onTold(fromId, message.index, message.digest);
-            case CHECK_REPORT, DIGEST_TRAIL -> checks.accept(message);
+            case CHECK_REPORT, DIGEST_TRAIL -> checks.onMessage(message);
         }
     }
 
@@ -598,12 +585,6 @@ public final class Raft implements PeerHandler
         return rules;
     }
 
-    /** What the members have said of their releases. */
-    public ClusterVersion clusterVersion()
-    {
-        return state.clusterVersion;
-    }
-
     /** Longest command that all members accept, as far as known, in bytes; see {@link RaftConfig}. */
     public int maxCommandLength()
     {
@@ -642,47 +623,16 @@ public final class Raft implements PeerHandler
         return isReplacedForGood;
     }
 
-    /** Sets the parts that send snapshots as a leader and receive them as a follower. Before any other call. */
-    public void snapshots(final SnapshotSource source, final SnapshotSink sink)
+    /** What the snapshots, and the retention of the log, need beside Raft. */
+    public SnapshotControl snapshots()
     {
-        state.snapshotSource = source;
-        state.snapshotSink = sink;
+        return snapshots;
     }
 
-    /** Sets the receiver of the checks' messages, which the consensus algorithm only carries. */
-    public void checkMessages(final Consumer<Message> receiver)
+    /** What the checks of the state need beside Raft. */
+    public CheckChannel checks()
     {
-        checks = receiver;
-    }
-
-    /** Sets what decides whether a member that has the log may vote. Before any other call. */
-    public void newcomers(final NewcomerCheck check)
-    {
-        leadership.plan.check = check;
-    }
-
-    /** A message for the caller to complete and {@link #send}. There is one at a time. */
-    public Message message(final Message.Type type, final int toId)
-    {
-        return state.message(type, toId);
-    }
-
-    /** Sends a message, which may be lost. */
-    public void send(final Message message)
-    {
-        state.sender.send(message);
-    }
-
-    /** What the log records about checks and failures. */
-    public Findings findings()
-    {
-        return state.findings;
-    }
-
-    /** Compares the snapshots of members that have no checks. */
-    public SnapshotDigests digests()
-    {
-        return digests;
+        return checks;
     }
 
     /** The role in {@link #term()}. */
@@ -793,73 +743,6 @@ public final class Raft implements PeerHandler
     public long electionCount()
     {
         return election.electionCount;
-    }
-
-    /** Progress of the slowest snapshot being sent, in percent; -1 if none is sent. */
-    public int snapshotSentPercent()
-    {
-        return leadership.replicators.snapshotSentPercent();
-    }
-
-    /** Index of the last snapshot of a leader that replaced this node's state; 0 if there was none since the start. */
-    public long installedSnapshotIndex()
-    {
-        return follower.receiver.installedIndex;
-    }
-
-    /** Bytes of snapshots sent to peers since the start, lost ones included. */
-    public long snapshotBytesSent()
-    {
-        return state.snapshotBytesSent;
-    }
-
-    /**
-     * First entry that peers, learners included, need from this leader's log; {@link Long#MAX_VALUE} if this node does
-     * not lead. A peer that is receiving a snapshot needs the entries after it.
-     *
-     * @param least            a silent peer without the entries before this one gets a snapshot instead.
-     * @param leastIfAnswering the same for a peer that answers.
-     */
-    public long neededFrom(final long least, final long leastIfAnswering)
-    {
-        return state.isLeader() ? leadership.replicators.neededFrom(least, leastIfAnswering) : Long.MAX_VALUE;
-    }
-
-    /**
-     * First entry that is needed by peers which have got a snapshot, and come closer since; {@link Long#MAX_VALUE} if
-     * there is none. Without it they would need the next snapshot, and after that one the next.
-     */
-    public long neededAfterSnapshotsFrom()
-    {
-        return state.isLeader() ? leadership.replicators.neededAfterSnapshotsFrom() : Long.MAX_VALUE;
-    }
-
-    /** Sets the bytes a second for sending a snapshot to a peer. The settings remain the upper limit. */
-    public void snapshotRate(final long bytesPerSecond)
-    {
-        state.snapshotBytesPerSecond = Math.min(bytesPerSecond, state.config.snapshotBytesPerSecond);
-    }
-
-    /** Makes a follower decline entries that are committed without it, as on a full disk. The leader repeats them. */
-    public void deferCommitted(final boolean isDeferring)
-    {
-        follower.isDeferring = isDeferring;
-    }
-
-    /** Tells the peers whether this node writes a snapshot or catches up. */
-    public void occupied(final boolean isOccupied)
-    {
-        introductions.occupied(isOccupied);
-    }
-
-    /**
-     * Whether another voter is present, and has said that it is {@linkplain #occupied occupied}.
-     *
-     * @param isAbsenceCounted whether an absent voter counts as occupied, too.
-     */
-    public boolean isOtherVoterOccupied(final boolean isAbsenceCounted)
-    {
-        return introductions.isOtherVoterOccupied(isAbsenceCounted);
     }
 
     /** Highest index that a peer is known to hold durably; 0 if this node does not lead or the id is no peer's. */

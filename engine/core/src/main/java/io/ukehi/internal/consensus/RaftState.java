@@ -63,7 +63,7 @@ final class RaftState
     ClusterMemory memory = ClusterMemory.NONE;
     ClusterListener cluster = ClusterListener.NOBODY;
     private final HardStateStore hardState;
-    private final RaftListener listener;
+    final RaftListener listener;
     final RaftEvents events;
     private long nowNs;
     private long epochNs;

@@ -223,7 +223,7 @@ final class Replicators
         return least;
     }
 
-    /** As {@link Raft#neededFrom}. */
+    /** As {@link SnapshotControl#neededFrom}. */
     long neededFrom(final long least, final long leastIfAnswering)
     {
         long needed = state.log.lastIndex() + 1;
@@ -237,7 +237,7 @@ final class Replicators
         return needed;
     }
 
-    /** As {@link Raft#neededAfterSnapshotsFrom}. */
+    /** As {@link SnapshotControl#neededAfterSnapshotsFrom}. */
     long neededAfterSnapshotsFrom()
     {
         long needed = Long.MAX_VALUE;

@@ -41,4 +41,10 @@ public interface RaftListener
     default void onReadIndexLost(final long ticket)
     {
     }
+
+    /** While readers wait for messages that only this leader may have, a transfer waits for half of its time. */
+    default boolean areReadersWaiting()
+    {
+        return false;
+    }
 }

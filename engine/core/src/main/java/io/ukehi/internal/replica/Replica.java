@@ -75,6 +75,7 @@ public final class Replica
     /** Null if this replica has none. */
     private ArchiveFeed archive;
     private long nowNs;
+    private boolean areReadersWaiting;
     private boolean isRecovering = true;
     private boolean isStarted;
 
@@ -128,7 +129,7 @@ public final class Replica
             raft, log, applier, pending, decisions, listener, limits.sessions(), this::isRecovering);
         this.reads = new PendingReads(raft, applier, checks, listener, applyLimit, limits.readQueueLength());
         this.snapshots = new ReplicaSnapshots(store, policy, memberId, log, applier, checks, catchUp);
-        raft.snapshots(snapshots.exchange, snapshots.exchange);
+        raft.snapshots().connect(snapshots.exchange, snapshots.exchange);
     }
 
     /** Feeds an archiver, and keeps so many bytes of log for it. Before {@link #start()}. */
@@ -205,8 +206,8 @@ public final class Replica
         if (!isRecovering)
         {
             raft.onCycle(nowNs, epochNs);
-            raft.occupied(!catchUp.isUpToDate() || snapshots.isInTurn(raft));
-            raft.deferCommitted(snapshots.needsRoom());
+            raft.snapshots().occupied(!catchUp.isUpToDate() || snapshots.isInTurn(raft));
+            raft.snapshots().deferCommitted(snapshots.needsRoom());
             reads.onCycle();
         }
         if (null != archive)
@@ -396,8 +397,8 @@ public final class Replica
             applier.deciderHost().hasFollowed = true;
         }
         int workCount = raft.doTimers();
-        raft.readersWaiting(
-            raft.isTransferring() && !applier.pushes().pacing.areAllComplete(log.lastIndex() + 1, nowNs));
+        areReadersWaiting =
+            raft.isTransferring() && !applier.pushes().pacing.areAllComplete(log.lastIndex() + 1, nowNs);
         workCount += raft.doReplication();
         workCount += log.flush();
         final long committedTo = raft.commitIndex();
@@ -794,6 +795,12 @@ public final class Replica
 
     private final class Observer implements RaftListener
     {
+        @Override
+        public boolean areReadersWaiting()
+        {
+            return areReadersWaiting;
+        }
+
         @Override
         public void onRoleChange(final Role role, final long term, final int leaderId)
         {

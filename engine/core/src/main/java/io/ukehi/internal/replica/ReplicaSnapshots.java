@@ -189,7 +189,7 @@ final class ReplicaSnapshots
         measureState();
         schedule.onBegun(applier.appliedBytes(), nowNs);
         checks.onLoaded(loaded.index(), 0 != loaded.stateDigest());
-        raft.digests().onLoaded();
+        raft.snapshots().digests().onLoaded();
         compare(raft, loaded);
         applier.unapplied().decode(store.note(loaded), loaded.index());
         load.close();
@@ -594,7 +594,7 @@ final class ReplicaSnapshots
         final long digest = snapshot.stateDigest();
         if (0 == digest || !checks.areOn() || !ClusterVersion.hasChecks(Configuration.decode(snapshot.members())))
         {
-            raft.digests().onTaken(snapshot.index(), 0 == digest ? snapshot.contentCrc() : digest);
+            raft.snapshots().digests().onTaken(snapshot.index(), 0 == digest ? snapshot.contentCrc() : digest);
         }
     }
 

@@ -198,8 +198,8 @@ final class Retention
         {
             return tailFrom;
         }
-        final long closerFrom = isRunningOut ? Long.MAX_VALUE : raft.neededAfterSnapshotsFrom();
-        return Math.min(Math.min(tailFrom, closerFrom), raft.neededFrom(
+        final long closerFrom = isRunningOut ? Long.MAX_VALUE : raft.snapshots().neededAfterSnapshotsFrom();
+        return Math.min(Math.min(tailFrom, closerFrom), raft.snapshots().neededFrom(
             below(policy.lagEntries(), isShortOfSpace ? 0 : lag), below(policy.lagEntries(), 2 * lag)));
     }
 

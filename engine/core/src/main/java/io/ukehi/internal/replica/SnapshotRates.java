@@ -70,7 +70,7 @@ final class SnapshotRates
             final long rate =
                 Math.min(policy.bytesPerSecond(), writing.nextRate(logBytes, logFactor, writtenBytes, nowNs));
             limit.change(rate, Math.max(BURST_SLICES * (long)policy.sliceLength(), rate / BURSTS_PER_SECOND));
-            raft.snapshotRate(sending.nextRate(logBytes, logFactor, raft.snapshotBytesSent(), nowNs));
+            raft.snapshots().rate(sending.nextRate(logBytes, logFactor, raft.snapshots().bytesSent(), nowNs));
         }
     }
 

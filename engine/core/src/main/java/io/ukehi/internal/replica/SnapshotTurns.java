@@ -60,7 +60,7 @@ final class SnapshotTurns
         {
             return true;
         }
-        final boolean isTaken = raft.isOtherVoterOccupied(isAbsenceCounted);
+        final boolean isTaken = raft.snapshots().isOtherVoterOccupied(isAbsenceCounted);
         waitingSinceNs = isWaiting ? waitingSinceNs : nowNs;
         freeSinceNs = isWaiting && !isTaken ? freeSinceNs : nowNs;
         isWaiting = true;
@@ -83,7 +83,7 @@ final class SnapshotTurns
         renewedNs = nowNs;
         isClaimed = true;
         // The moment counts from now, and the next cycle may come only after a sleep.
-        raft.occupied(true);
+        raft.snapshots().occupied(true);
         return nowNs - claimedNs >= momentNs(raft);
     }
 

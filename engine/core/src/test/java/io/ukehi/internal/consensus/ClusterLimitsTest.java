@@ -255,10 +255,10 @@ class ClusterLimitsTest
         solo.listen(TimeUnit.MINUTES.toNanos(1)).lead();
         introduceRelease(2, 4);
         agree();
-        assertEquals(2, solo.raft.clusterVersion().awaitedMember());
+        assertEquals(2, solo.raft.checks().clusterVersion().awaitedMember());
         introduceRelease(2, 6);
         agree();
-        assertEquals(3, solo.raft.clusterVersion().awaitedMember(), "member 3 is down");
+        assertEquals(3, solo.raft.checks().clusterVersion().awaitedMember(), "member 3 is down");
         assertFalse(ClusterVersion.hasChecks(solo.raft.configuration()));
 
         introduceRelease(3, 5);

@@ -141,7 +141,7 @@ class PreferenceTest
         solo.config.demotionTimeoutNs = 4 * TIMEOUT_MAX_NS;
         solo.config.minVoters = 2;
         solo.start().lead();
-        solo.raft.newcomers(new NewcomerCheck()
+        solo.raft.checks().newcomers(new NewcomerCheck()
         {
             private long progress;
 

@@ -77,7 +77,7 @@ class RoutineMessagesTest
     void shouldCallOnlyTheRepetitionOfASnapshotsDigestRoutine()
     {
         final SoloRaft leader = idleLeader();
-        leader.raft.digests().onTaken(1, 7);
+        leader.raft.snapshots().digests().onTaken(1, 7);
         assertFalse(leader.sender.wasRoutine(2));
         leader.raft.introduce(2);
         assertTrue(leader.sender.wasRoutine(2));

@@ -41,7 +41,7 @@ class SnapshotDigestsTest
     void shouldSayNothingWhenStatesAreTheSame()
     {
         raft.step(snapshotDigest(2, 0, 100, 7));
-        raft.digests().onTaken(100, 7);
+        raft.snapshots().digests().onTaken(100, 7);
         raft.step(snapshotDigest(3, 0, 100, 7));
         raft.step(snapshotDigest(3, 0, 200, 8));
         assertEquals(List.of(), differences);
@@ -51,18 +51,18 @@ class SnapshotDigestsTest
     void shouldBeInDisputeWithOthersThatDifferThoughItHasNoSnapshotItself()
     {
         raft.step(snapshotDigest(3, 0, 200, 8));
-        assertFalse(raft.digests().isDisputed());
+        assertFalse(raft.snapshots().digests().isDisputed());
         raft.step(snapshotDigest(2, 0, 200, 9));
-        assertTrue(raft.digests().isDisputed());
+        assertTrue(raft.snapshots().digests().isDisputed());
         assertEquals(List.of(200L), differences);
-        raft.digests().onTaken(200, 9);
-        assertFalse(raft.digests().isDisputed());
+        raft.snapshots().digests().onTaken(200, 9);
+        assertFalse(raft.snapshots().digests().isDisputed());
     }
 
     @Test
     void shouldReportADifferenceWhenNeitherIsThatOfAMajority()
     {
-        raft.digests().onTaken(100, 7);
+        raft.snapshots().digests().onTaken(100, 7);
         raft.step(snapshotDigest(2, 0, 100, 8));
         assertEquals(List.of(100L), differences);
     }
@@ -73,7 +73,7 @@ class SnapshotDigestsTest
         raft.step(snapshotDigest(2, 0, 100, 8));
         raft.step(snapshotDigest(3, 0, 100, 8));
         final String message =
-            assertThrows(IllegalStateException.class, () -> raft.digests().onTaken(100, 7)).getMessage();
+            assertThrows(IllegalStateException.class, () -> raft.snapshots().digests().onTaken(100, 7)).getMessage();
         assertTrue(message.startsWith("the state of member 1 differs from that of a majority at index 100"), message);
         assertTrue(message.contains("ukehi members replace"), message);
     }
@@ -81,7 +81,7 @@ class SnapshotDigestsTest
     @Test
     void shouldGoOnWhenAnotherMemberIsTheOneThatDiffers()
     {
-        raft.digests().onTaken(100, 7);
+        raft.snapshots().digests().onTaken(100, 7);
         raft.step(snapshotDigest(2, 0, 100, 7));
         raft.step(snapshotDigest(3, 0, 100, 8));
         assertEquals(List.of(100L), differences);
@@ -93,7 +93,7 @@ class SnapshotDigestsTest
         raft.step(snapshotDigest(2, 0, 100, 8));
         raft.step(snapshotDigest(2, 0, 100, 8));
         raft.step(snapshotDigest(9, 0, 100, 8));
-        raft.digests().onTaken(100, 7);
+        raft.snapshots().digests().onTaken(100, 7);
         assertEquals(List.of(100L), differences);
     }
 
@@ -105,9 +105,9 @@ class SnapshotDigestsTest
             raft.step(snapshotDigest(2, 0, index, index));
         }
         raft.step(snapshotDigest(3, 0, 2, 99));
-        raft.digests().onTaken(2, 5);
+        raft.snapshots().digests().onTaken(2, 5);
         assertEquals(List.of(), differences);
-        raft.digests().onTaken(50, 5);
+        raft.snapshots().digests().onTaken(50, 5);
         assertEquals(List.of(50L), differences);
     }
 
@@ -115,50 +115,50 @@ class SnapshotDigestsTest
     void shouldBeInDisputeUntilAMajorityHasOneState()
     {
         raft.step(snapshotDigest(2, 0, 100, 8));
-        assertFalse(raft.digests().isDisputed());
-        raft.digests().onTaken(100, 7);
-        assertTrue(raft.digests().isDisputed());
+        assertFalse(raft.snapshots().digests().isDisputed());
+        raft.snapshots().digests().onTaken(100, 7);
+        assertTrue(raft.snapshots().digests().isDisputed());
         raft.step(snapshotDigest(3, 0, 100, 9));
-        assertTrue(raft.digests().isDisputed());
-        raft.digests().onTaken(200, 7);
+        assertTrue(raft.snapshots().digests().isDisputed());
+        raft.snapshots().digests().onTaken(200, 7);
         raft.step(snapshotDigest(2, 0, 200, 6));
-        assertTrue(raft.digests().isDisputed());
+        assertTrue(raft.snapshots().digests().isDisputed());
         raft.step(snapshotDigest(3, 0, 200, 7));
-        assertFalse(raft.digests().isDisputed());
+        assertFalse(raft.snapshots().digests().isDisputed());
         // Told late, of what is settled.
         raft.step(snapshotDigest(3, 0, 100, 10));
-        assertFalse(raft.digests().isDisputed());
+        assertFalse(raft.snapshots().digests().isDisputed());
     }
 
     @Test
     void shouldEndTheDisputeWhenAMemberWasGivenTheStateOfAnother()
     {
-        raft.digests().onTaken(100, 7);
+        raft.snapshots().digests().onTaken(100, 7);
         raft.step(snapshotDigest(2, 0, 100, 8));
-        assertTrue(raft.digests().isDisputed());
+        assertTrue(raft.snapshots().digests().isDisputed());
         raft.step(snapshotDigest(2, 0, 100, 7));
-        assertFalse(raft.digests().isDisputed());
+        assertFalse(raft.snapshots().digests().isDisputed());
     }
 
     @Test
     void shouldForgetWhatWasComparedBeforeItsStateWasReplaced()
     {
-        raft.digests().onTaken(100, 7);
+        raft.snapshots().digests().onTaken(100, 7);
         raft.step(snapshotDigest(2, 0, 100, 8));
-        raft.digests().onLoaded();
-        raft.digests().onTaken(200, 9);
-        assertTrue(raft.digests().isDisputed());
+        raft.snapshots().digests().onLoaded();
+        raft.snapshots().digests().onTaken(200, 9);
+        assertTrue(raft.snapshots().digests().isDisputed());
         raft.step(snapshotDigest(3, 0, 100, 8));
         raft.step(snapshotDigest(3, 0, 200, 9));
-        assertFalse(raft.digests().isDisputed());
+        assertFalse(raft.snapshots().digests().isDisputed());
     }
 
     @Test
     void shouldTellItsDigestsAgainWithEachIntroduction()
     {
-        raft.digests().onTaken(100, 7);
+        raft.snapshots().digests().onTaken(100, 7);
         raft.step(snapshotDigest(2, 0, 150, 1));
-        raft.digests().onTaken(200, 8);
+        raft.snapshots().digests().onTaken(200, 8);
         sender.snapshots().clear();
         raft.introduce(2);
         assertEquals(Set.of("digest 7 at 100 to 2", "digest 8 at 200 to 2"), Set.copyOf(sender.snapshots()));

@@ -211,7 +211,7 @@ class SnapshotTransferTest
     {
         solo = new SoloRaft(3).holding(terms).start();
         disk = new Disk(solo.log);
-        solo.raft.snapshots(disk, disk);
+        solo.raft.snapshots().connect(disk, disk);
         solo.raft.step(heartbeat(2, 2, 1, 0));
     }
 
@@ -336,7 +336,7 @@ class SnapshotTransferTest
     {
         solo = new SoloRaft(3).holding(1, 1, 1, 1, 1, 1, 1, 1, 1, 1).start();
         disk = new Disk(solo.log);
-        solo.raft.snapshots(disk, disk);
+        solo.raft.snapshots().connect(disk, disk);
         solo.lead();
         solo.log.purgeTo(9);
         solo.cycle();
@@ -394,7 +394,7 @@ class SnapshotTransferTest
             solo.accept(3, 0, ++heartbeat, 1, 0);
         }
         assertEquals("", disk.done);
-        assertEquals(8, solo.raft.neededFrom(100, 100));
+        assertEquals(8, solo.raft.snapshots().neededFrom(100, 100));
         for (int i = 0; i < 8 && disk.done.isEmpty(); i++)
         {
             solo.pass(SoloRaft.HEARTBEAT_NS);

@@ -318,7 +318,7 @@ public final class ClientService implements ClientHandler
             .doubtfulTo(doubtOf(replica))
             .snapshotIndex(replica.snapshotIndex())
             .snapshotTakenBytes(replica.snapshotTakenBytes())
-            .snapshotSentPercent(raft.snapshotSentPercent())
+            .snapshotSentPercent(raft.snapshots().sentPercent())
             .snapshotReceivedPercent(replica.snapshotReceivedPercent())
             .snapshotLoadedPercent(replica.snapshotLoadedPercent())
             .stateSize(replica.stateSize())
