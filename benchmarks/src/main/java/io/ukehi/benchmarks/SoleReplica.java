@@ -1,13 +1,12 @@
 package io.ukehi.benchmarks;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
 import io.ukehi.codecs.entry.SessionCommandEntryEncoder;
 import io.ukehi.fencing.FencingToken;
 import io.ukehi.internal.checks.CheckPolicy;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.SegmentedLog;
+import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.DoubtStore;
 import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.KeyTerms;
@@ -23,9 +22,12 @@ import io.ukehi.internal.statemachine.SessionState;
 import io.ukehi.log.Durability;
 import io.ukehi.raft.Role;
 import io.ukehi.statemachine.StateMachine;
-import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import java.util.stream.Stream;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * A replica that is alone in its group, with its log in memory and with sessions of clients. It does what a node does
@@ -86,17 +88,21 @@ final class SoleReplica implements ReplicaListener
     Replica newReplica(final StateMachine stateMachine, final SnapshotStore store)
     {
         final RaftConfig config = new RaftConfig(ID, ID).committedTo(log.lastIndex());
+        // This code also runs on 0.5.0, which lacks the named setters.
         ReplicaLimits limits = new ReplicaLimits(
             ReplicaLimits.APPLY_LIMIT_DEFAULT, ReplicaLimits.PENDING_LIMIT_DEFAULT,
             Math.max(MAX_REPLY_LENGTH, isLikeAMember ? stateMachine.maxReplyLength() : 0),
-            FencingToken.MAX_PART, sessionLimits);
+            FencingToken.MAX_PART,
+            sessionLimits, ReplicaLimits.READ_QUEUE_LENGTH_DEFAULT, ReplicaLimits.PENDING_LENGTH_DEFAULT,
+            Configuration.NO_TIMER_LIMIT, CheckPolicy.OFF);
         SnapshotPolicy policy = SnapshotPolicy.BY_HAND;
         if (isLikeAMember)
         {
             config.newIdentity = ID;
             config.keys = new KeyTerms(KEY_LIMIT, KEY_RETENTION_NS);
             limits = limits.with(CheckPolicy.every(CHECK_INTERVAL_NS));
-            policy = new SnapshotPolicy(0, 0, 0, 0, 0, 0, SLICE_LENGTH);
+            policy = new SnapshotPolicy(0, 0, 0, 0, 0, 0, SLICE_LENGTH,
+            0, 0, Long.MAX_VALUE, SnapshotPolicy.MAX_WRITE_RATE, 0, SnapshotPolicy.MAX_WRITE_RATE);
         }
         try
         {

@@ -26,4 +26,14 @@ public final class Await
             LockSupport.parkNanos(INTERVAL_NS);
         }
     }
+
+    /** A condition that holds only if something is polled between two looks at it. */
+    public static BooleanSupplier polling(final Runnable poll, final BooleanSupplier condition)
+    {
+        return () ->
+        {
+            poll.run();
+            return condition.getAsBoolean();
+        };
+    }
 }

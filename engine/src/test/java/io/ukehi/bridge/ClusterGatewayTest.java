@@ -21,6 +21,14 @@ import io.ukehi.kv.KvStateMachine;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.NodeCounters;
 import io.ukehi.statemachine.ClientIdentity;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,14 +44,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.agrona.CloseHelper;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
+import static io.ukehi.Await.polling;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -557,7 +559,7 @@ class ClusterGatewayTest
         final ClusterLink link = new ClusterLink(client, new BridgeState.Gateway(0, "group"),
             (ClusterLink.Listener)Proxy.newProxyInstance(getClass().getClassLoader(),
             new Class<?>[]{ClusterLink.Listener.class}, (proxy, method, arguments) -> null));
-        cluster.await(() -> link.poll() >= 0 && link.isUsable());
+        cluster.await(polling(link::poll, () -> link.isUsable()));
         final UnsafeBuffer command = new UnsafeBuffer(new byte[64 * 1024]);
         new SessionMessageHeaderEncoder().wrapAndApplyHeader(command, 0, new MessageHeaderEncoder());
         // Four echoes may be missing, each after four of these, and the fifth is due after four more.
@@ -566,7 +568,7 @@ class ClusterGatewayTest
             cluster.await(() -> link.offer(command, 0, command.capacity()));
         }
         assertFalse(link.offer(command, 0, command.capacity()));
-        cluster.await(() -> link.poll() >= 0 && link.offer(command, 0, command.capacity()));
+        cluster.await(polling(link::poll, () -> link.offer(command, 0, command.capacity())));
     }
 
     @Test

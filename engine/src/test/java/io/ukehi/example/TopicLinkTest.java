@@ -11,19 +11,21 @@ import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.Services;
 import io.ukehi.statemachine.StateMachine;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+
 import static io.ukehi.Await.await;
+import static io.ukehi.Await.polling;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -90,14 +92,14 @@ class TopicLinkTest
         {
             final TopicLink oldLink = new TopicLink(oldSource, TOPIC, oldTarget);
             publish(from, 0, 1000);
-            await(() -> oldLink.doWork() >= 0 && !second.commands.isEmpty());
+            await(polling(oldLink::doWork, () -> !second.commands.isEmpty()));
 
             try (UkehiClient newTarget = UkehiClient.connect(settings(to).sender("link")))
             {
                 final TopicLink newLink = new TopicLink(newSource, TOPIC, newTarget);
                 publish(from, 1000, 2000);
                 assertNotNull(assertThrows(SenderException.class, () -> await(() -> oldLink.doWork() < 0)).successor());
-                await(() -> newLink.doWork() >= 0 && 2000 == newTarget.sender().lastApplied());
+                await(polling(newLink::doWork, () -> 2000 == newTarget.sender().lastApplied()));
             }
         }
         assertEquals(first.commands, second.commands);

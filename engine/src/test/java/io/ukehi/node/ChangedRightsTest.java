@@ -1,9 +1,5 @@
 package io.ukehi.node;
 
-import static io.ukehi.Await.await;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.ukehi.client.AsyncClient;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
@@ -14,18 +10,24 @@ import io.ukehi.push.PushSubscription;
 import io.ukehi.raft.AdminOutcome;
 import io.ukehi.statemachine.ClientIdentity.Role;
 import io.ukehi.tap.LogSubscriber;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.CompletionException;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+
+import static io.ukehi.Await.await;
+import static io.ukehi.Await.polling;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** What running clients and their member say when rights are taken away, and given back. */
 @Tag("long")
@@ -124,7 +126,7 @@ class ChangedRightsTest
         assertTrue(subscription.problem().contains(REFUSED), subscription.problem());
         assertTrue(failureOf(() -> store.put("key", "2")).contains("role"));
         final LogSubscriber subscriber = own(LogSubscriber.from(client(files), 1));
-        await(() -> subscriber.poll(null) >= 0 && subscriber.describeMembers().contains(REFUSED));
+        await(polling(() -> subscriber.poll(null), () -> subscriber.describeMembers().contains(REFUSED)));
 
         setRoles("");
         await(() -> failureOf(() -> store.put("key", "3")).isEmpty());

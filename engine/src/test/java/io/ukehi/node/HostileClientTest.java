@@ -1,10 +1,5 @@
 package io.ukehi.node;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertSame;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.ukehi.Await;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
@@ -13,6 +8,16 @@ import io.ukehi.log.Durability;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.StateMachine;
+import org.HdrHistogram.Histogram;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,15 +31,12 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.HdrHistogram.Histogram;
-import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+
+import static io.ukehi.Await.polling;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * One client sends garbage, uses sessions that are not its own, sends everything again and again, and connects without
@@ -335,7 +337,7 @@ class HostileClientTest
         {
             final long heard = hostile.heard();
             hostile.command(NAME, session, sequence, 1);
-            Await.await(() -> hostile.poll() >= 0 && hostile.heard() > heard);
+            Await.await(polling(hostile::poll, () -> hostile.heard() > heard));
         }
     }
 
@@ -390,7 +392,7 @@ class HostileClientTest
             hostile.connect(1_000 + first + i, (int)(i % (2 * HostileClient.STREAMS)));
             hostile.poll();
         });
-        Await.await(() -> hostile.poll() >= 0 && 1 == leader.counter(NodeCounters.Kind.SESSION_COUNT));
+        Await.await(polling(hostile::poll, () -> 1 == leader.counter(NodeCounters.Kind.SESSION_COUNT)));
         // A node shows its counters one after the other: how many sessions there are before how many have ended.
         final LongSupplier taken = () -> endedCount(leader) - endedBefore - (connected - 1);
         final LongSupplier counted =

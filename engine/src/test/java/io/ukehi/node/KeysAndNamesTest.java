@@ -22,6 +22,14 @@ import io.ukehi.raft.AdminOutcome;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.StateMachine;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,14 +41,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
+import static io.ukehi.Await.polling;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -354,7 +356,7 @@ class KeysAndNamesTest
         try (UkehiClient old = UkehiClient.connect(remote().sender("gateway")))
         {
             final UnsafeBuffer command = new UnsafeBuffer(bytes("a"));
-            Await.await(() -> old.poll(null) >= 0 && old.offer(1, command, 0, 1) > 0);
+            Await.await(polling(() -> old.poll(null), () -> old.offer(1, command, 0, 1) > 0));
             assertThrows(ArithmeticException.class, () -> Await.await(() -> 0 > old.poll(
                 (id, outcome, code, index, token, reply, offset, length) ->
                 {

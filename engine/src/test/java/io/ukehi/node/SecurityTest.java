@@ -1,15 +1,5 @@
 package io.ukehi.node;
 
-import static io.ukehi.Await.await;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import io.aeron.Aeron;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
@@ -42,6 +32,15 @@ import io.ukehi.raft.AdminOutcome;
 import io.ukehi.statemachine.ClientIdentity;
 import io.ukehi.statemachine.ClientIdentity.Role;
 import io.ukehi.statemachine.StateMachine;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.json.JSONObject;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -66,14 +65,17 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.HttpsURLConnection;
-import org.agrona.CloseHelper;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.json.JSONObject;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+
+import static io.ukehi.Await.await;
+import static io.ukehi.Await.polling;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Members with security and their clients, in this process and on loopback. */
 class SecurityTest
@@ -182,8 +184,8 @@ class SecurityTest
     private void awaitRefusal(final UkehiClient client, final String reason)
     {
         final long before = drops(reason);
-        await(() -> client.poll((id, outcome, code, index, token, buffer, offset, length) -> {}) >= 0 &&
-            drops(reason) > before);
+        await(polling(() -> client.poll((id, outcome, code, index, token, buffer, offset, length) -> {}),
+            () -> drops(reason) > before));
     }
 
     private static boolean showSecret(final List<byte[]> datagrams)
@@ -328,8 +330,8 @@ class SecurityTest
             }
         });
         TestCluster.put(node, "key", "after");
-        await(() -> reader.poll((id, outcome, code, index, token, buffer, offset, length) -> {}) >= 0 &&
-            !seen.isEmpty());
+        await(polling(() -> reader.poll((id, outcome, code, index, token, buffer, offset, length) -> {}),
+            () -> !seen.isEmpty()));
         assertEquals(List.of("after"), seen);
 
         assertEquals(AdminOutcome.INVALID, reader.stepDown(TIMEOUT));

@@ -1,6 +1,5 @@
 package io.ukehi.sim;
 
-import io.ukehi.fencing.FencingToken;
 import io.ukehi.internal.checks.CheckPolicy;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.log.LogConfig;
@@ -57,7 +56,8 @@ final class ArchiveMember extends SteppedMember
     @Override
     ReplicaLimits limits()
     {
-        return new ReplicaLimits(64, 1024, 64, FencingToken.MAX_PART, SESSIONS, 1024, 1024 * 1024)
+        return new ReplicaLimits(64).withApplyLimit(64).withPendingLimit(1024).withSessions(SESSIONS)
+            .withReadQueueLength(1024).withPendingLength(1024 * 1024)
             .with(CheckPolicy.every(1000 * SimSettings.MS));
     }
 

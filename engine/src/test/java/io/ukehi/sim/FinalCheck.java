@@ -1,7 +1,6 @@
 package io.ukehi.sim;
 
 import io.ukehi.codecs.entry.CommandEntryDecoder;
-import io.ukehi.fencing.FencingToken;
 import io.ukehi.internal.archive.ArchivePolicy;
 import io.ukehi.internal.archive.History;
 import io.ukehi.internal.archive.Moment;
@@ -23,13 +22,14 @@ import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.ForwardingStateMachine;
 import io.ukehi.statemachine.SessionEnd;
 import io.ukehi.statemachine.StateMachine;
+import org.agrona.concurrent.UnsafeBuffer;
+
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * What every simulated cluster must still be able to do when its faults have healed. This check takes over the members'
@@ -325,7 +325,8 @@ final class FinalCheck extends SteppedCluster<FinalCheck.Member>
         @Override
         ReplicaLimits limits()
         {
-            return new ReplicaLimits(256, 64, MAX_REPLY_LENGTH, FencingToken.MAX_PART, SESSIONS, 1024, 1024)
+            return new ReplicaLimits(MAX_REPLY_LENGTH).withApplyLimit(256).withPendingLimit(64).withSessions(SESSIONS)
+                .withReadQueueLength(1024).withPendingLength(1024)
                 .with(CheckPolicy.every(1000 * SimSettings.MS));
         }
 

@@ -1,7 +1,6 @@
 package io.ukehi.sim;
 
 import io.ukehi.codecs.entry.CommandEntryDecoder;
-import io.ukehi.fencing.FencingToken;
 import io.ukehi.internal.archive.ArchivePolicy;
 import io.ukehi.internal.archive.Range;
 import io.ukehi.internal.checks.CheckPolicy;
@@ -14,10 +13,11 @@ import io.ukehi.internal.replica.ReplicaLimits;
 import io.ukehi.internal.replica.SnapshotPolicy;
 import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.statemachine.StateMachine;
+import org.agrona.concurrent.UnsafeBuffer;
+
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * A small simulation of a cluster whose archive gets several histories. The members' clocks step by seconds and by
@@ -251,13 +251,14 @@ final class Histories extends SteppedCluster<Histories.Member>
         @Override
         SnapshotPolicy policy()
         {
-            return new SnapshotPolicy(50, 0, 0, 1, 200, 200, 4096);
+            return SnapshotPolicy.BY_HAND.withEntries(50).withMinEntries(1).keeping(200, 200).withSliceLength(4096);
         }
 
         @Override
         ReplicaLimits limits()
         {
-            return new ReplicaLimits(64, 1024, 64, FencingToken.MAX_PART, SESSIONS, 1024, 1024 * 1024)
+            return new ReplicaLimits(64).withApplyLimit(64).withPendingLimit(1024).withSessions(SESSIONS)
+                .withReadQueueLength(1024).withPendingLength(1024 * 1024)
                 .with(CheckPolicy.every(SECOND_NS));
         }
 

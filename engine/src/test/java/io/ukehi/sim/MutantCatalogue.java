@@ -262,7 +262,7 @@ final class MutantCatalogue
         add(48, "a node in doubt stands", "internal/consensus/Election",
             "            if (!eligibility.mayStand())\n", "            if (false)\n");
         add(48, "a node in doubt vouches for what it has", "internal/consensus/Doubt",
-            "return isDoubtful() || !witnesses.isTermKnown() ? NOTHING : index;", "return index;");
+            "return isDoubtful() || !oldCopyCheck.isTermKnown() ? NOTHING : index;", "return index;");
         add(48, "a doubt is over with the first entry that is verified", "internal/consensus/Doubt",
             "index >= doubtfulTo && !state.membership", "index > 0 && !state.membership");
         add(48, "a doubt is over before what was sent is durable", "internal/consensus/Follower",

@@ -68,7 +68,7 @@ final class NodeListener extends ClientReplies
     }
 
     @Override
-    public void onStateDifference(final long index)
+    public void onSnapshotsDiffer(final long index)
     {
         throw new Violation("states are the same at the same index: node " + node.id() + ", at " + index);
     }

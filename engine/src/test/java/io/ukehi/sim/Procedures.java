@@ -70,7 +70,8 @@ final class Procedures extends SteppedCluster<ProcedureMember>
         return switch (random.nextInt(4))
         {
             case 0 -> SnapshotPolicy.BY_HAND;
-            case 1 -> new SnapshotPolicy(random.between(20, 200), 0, 0, 1, 0, random.nextInt(40), 4096);
+            case 1 -> SnapshotPolicy.BY_HAND.withEntries(random.between(20, 200)).withMinEntries(1)
+                .keeping(0, random.nextInt(40)).withSliceLength(4096);
             default -> SimSettings.defaultPolicy(
                 64, random.between(SEGMENT, 8 * SEGMENT), 4096, SEGMENT >> random.nextInt(6), 100_000);
         };

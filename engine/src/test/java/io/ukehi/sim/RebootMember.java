@@ -1,6 +1,5 @@
 package io.ukehi.sim;
 
-import io.ukehi.fencing.FencingToken;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.replica.ReplicaLimits;
@@ -8,8 +7,9 @@ import io.ukehi.internal.replica.SnapshotPolicy;
 import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.internal.statemachine.EntryHeader;
 import io.ukehi.statemachine.StateMachine;
-import java.util.TreeSet;
 import org.agrona.DirectBuffer;
+
+import java.util.TreeSet;
 
 /** A member of {@link Reboots}, whose disk is slow for snapshots. */
 final class RebootMember extends SteppedMember
@@ -62,8 +62,8 @@ final class RebootMember extends SteppedMember
     ReplicaLimits limits()
     {
         final int commandsOfStep = (int)(settings.interval() / settings.intervalSteps() / settings.commandLength()) + 1;
-        return new ReplicaLimits(
-            random.between(3, 6) * commandsOfStep, 1024, 64, FencingToken.MAX_PART, SESSIONS, 1024, 1024 * 1024)
+        return new ReplicaLimits(64).withApplyLimit(random.between(3, 6) * commandsOfStep).withPendingLimit(1024)
+            .withSessions(SESSIONS).withReadQueueLength(1024).withPendingLength(1024 * 1024)
             .with(world.checks);
     }
 

@@ -12,7 +12,6 @@ import io.ukehi.internal.replica.MemberStart;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.replica.ReplicaLimits;
 import io.ukehi.internal.replica.ReplicaListener;
-import io.ukehi.internal.replica.SessionLimits;
 import io.ukehi.internal.replica.SnapshotPolicy;
 import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.internal.statemachine.EntryHeader;
@@ -22,6 +21,9 @@ import io.ukehi.raft.Role;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.StateMachine;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,8 +31,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
-import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Members with real logs on simulated disks, and a network that loses nothing. It is so small and quick that a test can
@@ -164,7 +164,7 @@ final class RepairCluster
             replica = new Replica(
                 config, wal, start.directory().hardState(), start.directory().doubt(), start.snapshots(),
                 SnapshotPolicy.BY_HAND, new RecordingSender(id, RepairCluster.this::send),
-                new Machine(), new ReplicaLimits(1024, 64, 64, 0xFFFF_FFFFL, SessionLimits.DEFAULT), new Listener());
+                new Machine(), new ReplicaLimits(64).withPendingLimit(64), new Listener());
             replica.start();
         }
 

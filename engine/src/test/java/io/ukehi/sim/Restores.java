@@ -291,8 +291,9 @@ final class Restores implements ReplicaListener, ClientPresence
         replica = new Replica(
             config, log, hardState, DoubtStore.NONE,
             snapshots, SnapshotPolicy.BY_HAND,
-            message -> false, new Stateless(), new ReplicaLimits(
-            64, 64, 64, FencingToken.MAX_PART, new SessionLimits(8, YEAR_NS, 8, 1024, 1024), 1024, 1024), this);
+            message -> false, new Stateless(), new ReplicaLimits(64).withApplyLimit(64).withPendingLimit(64)
+                .withSessions(new SessionLimits(8, YEAR_NS, 8, 1024, 1024)).withReadQueueLength(1024)
+                .withPendingLength(1024), this);
         replica.start();
         runUntil(() -> replica.gate().isDeciding() && replica.gate().takesKeysAndNames() == terms.areSet());
     }

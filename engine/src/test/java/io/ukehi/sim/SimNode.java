@@ -148,10 +148,11 @@ final class SimNode implements RaftInvariants.Replica, RunningMember
         replica = new Replica(
             config, log, hardState, doubt, snapshots, settings.snapshotsOf(id),
             sender, hasFewTimers ? new CheckedTimerLimit(program, this) : program,
-            new ReplicaLimits(
-                settings.applyLimit, settings.pendingLimit, world.maxReplyLength(), settings.maxTokenSequence,
-                sessionLimits, READ_QUEUE_LENGTH, settings.pendingLength,
-                hasFewTimers ? random.between(1, FEW_TIMERS) : Configuration.NO_TIMER_LIMIT)
+            new ReplicaLimits(world.maxReplyLength()).withApplyLimit(settings.applyLimit)
+                .withPendingLimit(settings.pendingLimit).withMaxTokenSequence(settings.maxTokenSequence)
+                .withSessions(sessionLimits).withReadQueueLength(READ_QUEUE_LENGTH)
+                .withPendingLength(settings.pendingLength)
+                .withTimerLimit(hasFewTimers ? random.between(1, FEW_TIMERS) : Configuration.NO_TIMER_LIMIT)
                 .with(world.checks().policyOf(id)),
             listener);
         replica.cluster(directory.cluster(), ClusterListener.NOBODY);

@@ -209,7 +209,8 @@ final class SimSettings
     static SnapshotPolicy defaultPolicy(
         final long entries, final long minLog, final int sliceLength, final long segment, final long leastRate)
     {
-        return new SnapshotPolicy(entries, 0, 0, 1, SnapshotPolicy.BY_BYTES, SnapshotPolicy.BY_BYTES, sliceLength)
+        return SnapshotPolicy.BY_HAND.withEntries(entries).withMinEntries(1)
+            .keeping(SnapshotPolicy.BY_BYTES, SnapshotPolicy.BY_BYTES).withSliceLength(sliceLength)
             .amortized(SnapshotPolicy.LOG_PERCENT_DEFAULT, Long.MAX_VALUE).sparing(minLog).adaptive(segment, leastRate);
     }
 
@@ -340,10 +341,11 @@ final class SimSettings
         // Mostly the log keeps so little that a node needs a snapshot after a short absence.
         final boolean isShort = random.nextInt(3) > 0;
         final int tail = random.nextInt(1 + random.nextInt(isShort ? SHORT_TAIL : 60));
-        final SnapshotPolicy policy = new SnapshotPolicy(
-            random.nextInt(4) > 0 ? random.between(2, isShort ? 30 : 120) : 0, 0,
-            random.between(100 * MS, 4_000 * MS), 1,
-            tail, tail + random.nextInt(isShort ? SHORT_TAIL : 60), random.between(100, 4000))
+        final SnapshotPolicy policy = SnapshotPolicy.BY_HAND
+            .withEntries(random.nextInt(4) > 0 ? random.between(2, isShort ? 30 : 120) : 0)
+            .withIntervalNs(random.between(100 * MS, 4_000 * MS)).withMinEntries(1)
+            .keeping(tail, tail + random.nextInt(isShort ? SHORT_TAIL : 60))
+            .withSliceLength(random.between(100, 4000))
             .amortized(
                 isShort || random.nextBoolean() ? 0 : random.between(1, 200), random.between(2_000, 100_000))
             .paced(random.between(200_000, 100_000_000));
@@ -363,16 +365,9 @@ final class SimSettings
         }
         if (isOnRequest)
         {
-            return new SnapshotPolicy(
-                0, 0, NEVER_NS, snapshots.minEntries(), 0, 0,
-                snapshots.sliceLength(), snapshots.logPercent(), snapshots.minLogBytes(), snapshots.maxLogBytes(),
-                snapshots.bytesPerSecond(), snapshots.segmentLength(), snapshots.leastBytesPerSecond());
+            return snapshots.withEntries(0).withBytes(0).withIntervalNs(NEVER_NS).keeping(0, 0);
         }
-        return 0 == (hoarders >> id & 1) ? snapshots : new SnapshotPolicy(
-            snapshots.entries(), snapshots.bytes(), snapshots.intervalNs(), snapshots.minEntries(),
-            HOARDED_ENTRIES, HOARDED_ENTRIES, snapshots.sliceLength(), snapshots.logPercent(),
-            snapshots.minLogBytes(), snapshots.maxLogBytes(), snapshots.bytesPerSecond(),
-            snapshots.segmentLength(), snapshots.leastBytesPerSecond());
+        return 0 == (hoarders >> id & 1) ? snapshots : snapshots.keeping(HOARDED_ENTRIES, HOARDED_ENTRIES);
     }
 
     /**

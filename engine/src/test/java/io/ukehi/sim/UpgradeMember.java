@@ -1,6 +1,5 @@
 package io.ukehi.sim;
 
-import io.ukehi.fencing.FencingToken;
 import io.ukehi.internal.checks.CheckPolicy;
 import io.ukehi.internal.checks.EntryRange;
 import io.ukehi.internal.consensus.RaftConfig;
@@ -96,7 +95,8 @@ final class UpgradeMember extends SteppedMember
     @Override
     ReplicaLimits limits()
     {
-        return new ReplicaLimits(random.between(4, 64), 64, 64, FencingToken.MAX_PART, SESSIONS, 1024, 64 * 1024).with(
+        return new ReplicaLimits(64).withApplyLimit(random.between(4, 64)).withPendingLimit(64).withSessions(SESSIONS)
+            .withReadQueueLength(1024).withPendingLength(64 * 1024).with(
             new CheckPolicy(world.checkIntervalNs, accepted, SkippedCall.parse(skipped), () -> rules.ledger.workNs));
     }
 

@@ -41,7 +41,8 @@ final class Upgrades extends SteppedCluster<UpgradeMember>
         operator = new UpgradeOperator(this, random.split(10));
         // A build without a digest refuses the snapshot of a build that has one.
         snapshots = !operator.hasEqualDigests() || 0 == random.nextInt(3) ?
-            SnapshotPolicy.BY_HAND : new SnapshotPolicy(random.between(5, 50), 0, 0, 1, 0, random.nextInt(20), 4096);
+            SnapshotPolicy.BY_HAND : SnapshotPolicy.BY_HAND.withEntries(random.between(5, 50)).withMinEntries(1)
+                .keeping(0, random.nextInt(20)).withSliceLength(4096);
         callers = new UpgradeCallers(this, random.split(11));
     }
 

@@ -5,7 +5,7 @@ import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.internal.client.calls.Exceptions;
 
 /** Gives the parts of the client the exceptions of the API. */
-public enum ClientExceptions implements Exceptions
+enum ClientExceptions implements Exceptions
 {
     INSTANCE;
 

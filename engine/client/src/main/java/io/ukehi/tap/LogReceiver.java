@@ -19,6 +19,10 @@ import java.util.concurrent.TimeUnit;
  */
 final class LogReceiver
 {
+    /** Values of {@link Position#number()}: whether the listener has given up its state for a snapshot. */
+    private static final long HAS_STATE = 0;
+    private static final long NEEDS_SNAPSHOT = 1;
+
     /** Numbers of subscriptions to snapshots begin here. */
     private static final long SNAPSHOT_IDS = 1L << 32;
 
@@ -70,7 +74,7 @@ final class LogReceiver
         this.clock = clock;
         history = from.history();
         nextIndex = from.index();
-        isSnapshotDue = from.number() > 0;
+        isSnapshotDue = from.number() >= NEEDS_SNAPSHOT;
         silenceNs = MAX_UNANSWERED * intervalNs;
         log = new StreamReceiver(SourceKind.LOG, 1, windowLength, intervalNs, new LogHandler());
         snapshot = new StreamReceiver(
@@ -112,7 +116,8 @@ final class LogReceiver
     Position position()
     {
         return indexAfterCall > 0 ?
-            new Position(history, indexAfterCall, 0) : new Position(history, nextIndex, isSnapshotDue ? 1 : 0);
+            new Position(history, indexAfterCall, HAS_STATE) :
+            new Position(history, nextIndex, isSnapshotDue ? NEEDS_SNAPSHOT : HAS_STATE);
     }
 
     /** A member is connected, or has learned the identity of its cluster. That is 0 only if the history is 0 too. */

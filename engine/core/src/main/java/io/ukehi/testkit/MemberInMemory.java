@@ -3,7 +3,6 @@ package io.ukehi.testkit;
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.entry.SessionCommandEntryEncoder;
-import io.ukehi.fencing.FencingToken;
 import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.log.HardStateFile;
@@ -37,6 +36,9 @@ import io.ukehi.statemachine.QueryFailedException;
 import io.ukehi.statemachine.Services;
 import io.ukehi.statemachine.StateMachine;
 import io.ukehi.statemachine.StateMachineException;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -48,8 +50,6 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
-import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
@@ -137,9 +137,7 @@ final class MemberInMemory<M extends StateMachine> implements ReplicaListener
             config, log, hardState, DoubtStore.NONE,
             snapshots, SnapshotPolicy.BY_HAND,
             message -> false, new HeldMachine(),
-            new ReplicaLimits(
-                ReplicaLimits.APPLY_LIMIT_DEFAULT, ReplicaLimits.PENDING_LIMIT_DEFAULT,
-                Math.max(MAX_LENGTH, machine.maxReplyLength()), FencingToken.MAX_PART, SESSIONS), this).rejoining();
+            new ReplicaLimits(Math.max(MAX_LENGTH, machine.maxReplyLength())).withSessions(SESSIONS), this).rejoining();
         replica.start();
         runUntil(() -> Role.LEADER == replica.raft().role());
         return this;

@@ -1,6 +1,5 @@
 package io.ukehi.node;
 
-import io.ukehi.fencing.FencingToken;
 import io.ukehi.internal.aeron.DriverSettings;
 import io.ukehi.internal.aeron.stream.GroupStreams;
 import io.ukehi.internal.checks.CheckPolicy;
@@ -71,10 +70,10 @@ final class PartSettings
 
     SnapshotPolicy snapshotPolicy()
     {
-        return new SnapshotPolicy(
-            context.snapshotEntries(), context.snapshotLength(), context.snapshotIntervalNs(),
-            context.snapshotMinEntries(), setOr(NodeContext.SNAPSHOT_TAIL_ENTRIES, SnapshotPolicy.BY_BYTES),
-            setOr(NodeContext.SNAPSHOT_LAG_ENTRIES, SnapshotPolicy.BY_BYTES), SnapshotPolicy.SLICE_LENGTH_DEFAULT)
+        return SnapshotPolicy.BY_HAND.withEntries(context.snapshotEntries()).withBytes(context.snapshotLength())
+            .withIntervalNs(context.snapshotIntervalNs()).withMinEntries(context.snapshotMinEntries())
+            .keeping(setOr(NodeContext.SNAPSHOT_TAIL_ENTRIES, SnapshotPolicy.BY_BYTES),
+                setOr(NodeContext.SNAPSHOT_LAG_ENTRIES, SnapshotPolicy.BY_BYTES))
             .amortized((int)context.snapshotLogPercent(), setOr(NodeContext.SNAPSHOT_LOG_MAX, Long.MAX_VALUE))
             .sparing(context.settings.isSet(NodeContext.SNAPSHOT_ENTRIES) ? 0 : SnapshotPolicy.MIN_LOG_BYTES_DEFAULT)
             .paced(setOr(NodeContext.SNAPSHOT_WRITE_RATE, SnapshotPolicy.MAX_WRITE_RATE))
@@ -96,10 +95,9 @@ final class PartSettings
 
     ReplicaLimits replicaLimits()
     {
-        return new ReplicaLimits(
-            context.applyLimit(), context.pendingLimit(), context.maxReplyLength(),
-            FencingToken.MAX_PART, sessionLimits(), ReplicaLimits.READ_QUEUE_LENGTH_DEFAULT,
-            context.pendingLength(), context.budget().timerLimit);
+        return new ReplicaLimits(context.maxReplyLength()).withApplyLimit(context.applyLimit())
+            .withPendingLimit(context.pendingLimit()).withSessions(sessionLimits())
+            .withPendingLength(context.pendingLength()).withTimerLimit(context.budget().timerLimit);
     }
 
     DriverSettings driverSettings()

@@ -157,7 +157,7 @@ final class ReplicaEvents extends ClientReplies
     }
 
     @Override
-    public void onStateDifference(final long index)
+    public void onSnapshotsDiffer(final long index)
     {
         errors.onError(new IllegalStateException("the states of members differ at index " + index +
             ": their state machines are of different versions or not deterministic, or memory is faulty." +

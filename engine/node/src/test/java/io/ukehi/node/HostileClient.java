@@ -23,14 +23,16 @@ import io.ukehi.codecs.client.SubscribeEncoder;
 import io.ukehi.internal.aeron.stream.MessageSeal;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.internal.transport.ClientFrontendConfig;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+import static io.ukehi.Await.polling;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
@@ -121,11 +123,11 @@ final class HostileClient implements AutoCloseable
     {
         final long before = connectReplies;
         connect(name, 0);
-        Await.await(() -> poll() >= 0 && connectReplies > before);
+        Await.await(polling(this::poll, () -> connectReplies > before));
         sessionId = 0;
         openSession.wrapAndApplyHeader(buffer, 0, header).groupId(0).clusterId(Intruder.CLUSTER_ID).clientId(name);
         sealAndSend(openSession.limit());
-        Await.await(() -> poll() >= 0 && 0 != sessionId);
+        Await.await(polling(this::poll, () -> 0 != sessionId));
         return sessionId;
     }
 

@@ -92,7 +92,8 @@ class CheckedSnapshotsTest extends ThreeMembers
 
     private static SnapshotPolicy policy(final long length, final long intervalNs, final long logMax)
     {
-        return new SnapshotPolicy(50, length, intervalNs, 1, SnapshotPolicy.BY_BYTES, SnapshotPolicy.BY_BYTES, 4096)
+        return SnapshotPolicy.BY_HAND.withEntries(50).withBytes(length).withIntervalNs(intervalNs).withMinEntries(1)
+            .keeping(SnapshotPolicy.BY_BYTES, SnapshotPolicy.BY_BYTES).withSliceLength(4096)
             .amortized(100, logMax).sparing(10 * STATE).adaptive(4096, STATE);
     }
 

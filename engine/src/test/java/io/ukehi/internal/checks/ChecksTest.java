@@ -26,7 +26,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class ChecksTest extends ThreeMembers
 {
-    private static final SnapshotPolicy AT_EACH_ENTRY = new SnapshotPolicy(1, 0, 0, 0, 1000, 1000, 4096);
+    private static final SnapshotPolicy AT_EACH_ENTRY = SnapshotPolicy.BY_HAND.withEntries(1).keeping(1000, 1000)
+        .withSliceLength(4096);
 
     private int digestCount;
 

@@ -241,7 +241,8 @@ class FailuresTest extends ThreeMembers
     void shouldReportNothingAboutTheStateThatASnapshotIsReplacing()
     {
         final int snapshotIndex = 230;
-        snapshots = new SnapshotPolicy(snapshotIndex, 0, 0, 1, 0, 0, 4096);
+        snapshots = SnapshotPolicy.BY_HAND.withEntries(snapshotIndex).withMinEntries(1).keeping(0, 0)
+            .withSliceLength(4096);
         begin(faulty(), faulty(), slowlyLoading(faulty()));
         while (one.replica.log().lastIndex() < snapshotIndex - 40)
         {

@@ -1,11 +1,5 @@
 package io.ukehi.internal.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.os.FreePorts;
@@ -25,6 +19,16 @@ import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.statemachine.StateMachine;
 import io.ukehi.tap.LogListener;
 import io.ukehi.tap.LogSubscriber;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.json.JSONObject;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -40,15 +44,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.agrona.CloseHelper;
-import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.json.JSONObject;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+
+import static io.ukehi.Await.polling;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** {@code ukehi backup} and {@code ukehi restore} with running members. */
 @Tag("cluster")
@@ -400,13 +402,13 @@ class BackupCommandTest
             new ClientContext().embeddedDriver(true).endpoints(endpoints(0)), 1);
             UkehiClient client = connect(endpoints(0)))
         {
-            await(() -> live.poll(model) >= 0 && !heard.isEmpty());
+            await(polling(() -> live.poll(model), () -> !heard.isEmpty()));
             CloseHelper.closeAll(nodes);
             assertEquals(0, run("restore", file, "--members", members(0), "--directory", root + "/new"), () -> printed);
             launchAll(members(0), root.resolve("new"));
-            await(() -> client.poll(null) >= 0 && client.leaderId() > 0 && client.term() > 1_000_000);
+            await(polling(() -> client.poll(null), () -> client.leaderId() > 0 && client.term() > 1_000_000));
             new KvClient(client).put("later", "value");
-            await(() -> live.poll(model) >= 0 && heard.contains("later"));
+            await(polling(() -> live.poll(model), () -> heard.contains("later")));
             assertEquals(List.of("key", "other history", "later"), heard);
         }
         for (final String from : List.of(position, "1000"))

@@ -1,8 +1,5 @@
 package io.ukehi.internal.replica;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
-import io.ukehi.fencing.FencingToken;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.raft.DoubtStore;
 import io.ukehi.internal.raft.InMemoryHardState;
@@ -11,6 +8,8 @@ import io.ukehi.internal.raft.RecordingSender;
 import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.kv.KvStateMachine;
 import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 class AgreedLimitsTest
 {
@@ -26,7 +25,8 @@ class AgreedLimitsTest
             config, new InMemoryLog(), new InMemoryHardState(), DoubtStore.NONE,
             SnapshotStore.inMemory(), SnapshotPolicy.BY_HAND,
             new RecordingSender(1),
-            new KvStateMachine(), new ReplicaLimits(1, 1, 1024, FencingToken.MAX_PART, sessions, 1024, 1024, 20),
+            new KvStateMachine(), new ReplicaLimits(1024).withApplyLimit(1).withPendingLimit(1).withSessions(sessions)
+                .withReadQueueLength(1024).withPendingLength(1024).withTimerLimit(20),
             new IgnoringListener() {});
         replica.start();
 

@@ -96,7 +96,8 @@ class DiskSpaceTest
             log = openLog(disk);
             store = openStore(disk);
             replica = new Replica(new RaftConfig(1, 1), log, hardState, DoubtStore.NONE,
-                store, new SnapshotPolicy(0, 0, 0, 0, tailAndLag, tailAndLag, 512).adaptive(SEGMENT, STATE),
+                store, SnapshotPolicy.BY_HAND.keeping(tailAndLag, tailAndLag).withSliceLength(512).adaptive(
+                    SEGMENT, STATE),
                 sender,
                 new Filler(new UnsafeBuffer(new byte[400])), new ReplicaLimits(1024), new ReplicaHarness.Told());
             raft = replica.raft();

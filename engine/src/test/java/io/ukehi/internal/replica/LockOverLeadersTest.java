@@ -60,7 +60,7 @@ class LockOverLeadersTest
                 new InMemoryHardState(), DoubtStore.NONE,
                 SnapshotStore.inMemory(), SnapshotPolicy.BY_HAND,
                 new RecordingSender(id, message -> members.get(message.to() - 1).inbox.add(message)),
-                new KvStateMachine(), new ReplicaLimits(100, 100, 1_000, 0xFFFF_FFFFL, SessionLimits.DEFAULT), this);
+                new KvStateMachine(), new ReplicaLimits(1_000).withApplyLimit(100).withPendingLimit(100), this);
             replica.start();
         }
 

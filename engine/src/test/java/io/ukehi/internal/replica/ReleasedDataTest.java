@@ -1,12 +1,5 @@
 package io.ukehi.internal.replica;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.aeron.Image;
 import io.aeron.cluster.service.ClientSession;
 import io.aeron.cluster.service.Cluster;
@@ -44,6 +37,14 @@ import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.Services;
 import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.statemachine.StateMachine;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.SystemNanoClock;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,13 +57,14 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
-import org.agrona.DirectBuffer;
-import org.agrona.concurrent.SystemNanoClock;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+
+import static io.ukehi.Await.polling;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Directories that the released versions have written open whole. The file {@code released/README.md} among the
@@ -126,7 +128,7 @@ class ReleasedDataTest extends ReleasedData
                 final Replica replica = new Replica(
                     start.recover(new RaftConfig(owner.memberId(), owner.memberId())),
                     log, member.hardState(), member.doubt(),
-                    snapshots, new SnapshotPolicy(1_000_000, 0, 0, 0, 40, 200, 2000),
+                    snapshots, SnapshotPolicy.BY_HAND.withEntries(1_000_000).keeping(40, 200).withSliceLength(2000),
                     new RecordingSender(owner.memberId()), machine,
                     new ReplicaLimits(Math.max(1024, machine.maxReplyLength())), listener);
                 replica.start();
@@ -194,7 +196,7 @@ class ReleasedDataTest extends ReleasedData
     {
         final List<Long> numbers = new ArrayList<>();
         client.subscribe(topic, from, (number, index, buffer, offset, length) -> numbers.add(buffer.getLong(offset)));
-        Await.await(() -> client.poll(null) >= 0 && numbers.size() >= count);
+        Await.await(polling(() -> client.poll(null), () -> numbers.size() >= count));
         return numbers;
     }
 

@@ -61,7 +61,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class ReplicaSnapshotTest
 {
     private static final long MS = 1_000_000;
-    private static final SnapshotPolicy POLICY = new SnapshotPolicy(100, 0, 0, 0, 40, 200, 2000);
+    private static final SnapshotPolicy POLICY = SnapshotPolicy.BY_HAND.withEntries(100).keeping(40, 200)
+        .withSliceLength(2000);
 
     private SimDisk disk = new SimDisk();
     private StateMachine machine = new KvStateMachine();
@@ -333,7 +334,7 @@ class ReplicaSnapshotTest
     @Test
     void shouldFallBackToAnOlderSnapshotWhenTheNewestIsDamagedAndTheLogCoversTheRest()
     {
-        policy = new SnapshotPolicy(100, 0, 0, 0, 200, 200, 2000);
+        policy = SnapshotPolicy.BY_HAND.withEntries(100).keeping(200, 200).withSliceLength(2000);
         start();
         lead();
         put(330);
@@ -521,13 +522,14 @@ class ReplicaSnapshotTest
     @Test
     void shouldTakeOneByBytesAndByTime()
     {
-        policy = new SnapshotPolicy(0, 20_000, 0, 0, 10, 10, 2000);
+        policy = SnapshotPolicy.BY_HAND.withBytes(20_000).keeping(10, 10).withSliceLength(2000);
         start();
         lead();
         put(200);
         final long byBytes = replica.snapshotIndex();
         assertTrue(byBytes > 100, "by bytes at " + byBytes);
-        policy = new SnapshotPolicy(0, 0, 30_000 * MS, 5, 10, 10, 2000);
+        policy = SnapshotPolicy.BY_HAND.withIntervalNs(30_000 * MS).withMinEntries(5).keeping(10, 10)
+            .withSliceLength(2000);
         restart(false);
         lead();
         replica.takeSnapshot();
@@ -559,7 +561,7 @@ class ReplicaSnapshotTest
     void shouldApplyNothingWhileAStateMachineThatCannotSliceIsWritten()
     {
         machine = new Unsliced();
-        policy = new SnapshotPolicy(100, 0, 0, 0, 40, 200, 60);
+        policy = SnapshotPolicy.BY_HAND.withEntries(100).keeping(40, 200).withSliceLength(60);
         start();
         lead();
         put(98);
@@ -674,7 +676,7 @@ class ReplicaSnapshotTest
     {
         final KvStateMachine small = new KvStateMachine(9000);
         machine = small;
-        policy = new SnapshotPolicy(0, 0, 0, 0, 40, 200, 16);
+        policy = SnapshotPolicy.BY_HAND.keeping(40, 200).withSliceLength(16);
         start();
         lead();
         put(70);
@@ -728,7 +730,7 @@ class ReplicaSnapshotTest
     {
         final RewritingTimers timers = new RewritingTimers();
         machine = timers;
-        policy = new SnapshotPolicy(0, 0, 0, 0, 40, 200, 200);
+        policy = SnapshotPolicy.BY_HAND.keeping(40, 200).withSliceLength(200);
         start();
         lead();
         while (replica.gate().open(1) < 0)

@@ -1,6 +1,5 @@
 package io.ukehi.internal.service;
 
-import io.ukehi.fencing.FencingToken;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.raft.DoubtStore;
 import io.ukehi.internal.raft.InMemoryHardState;
@@ -15,10 +14,11 @@ import io.ukehi.internal.transport.ClientFrontend;
 import io.ukehi.internal.transport.ClientFrontendConfig;
 import io.ukehi.internal.transport.DropCounters;
 import io.ukehi.internal.transport.FrontendPort;
+import org.junit.jupiter.api.Test;
+
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -56,9 +56,9 @@ class ClientRepliesTest
     {
         final RaftConfig config = new RaftConfig(1, 1);
         config.newIdentity = 7;
-        final ReplicaLimits limits = new ReplicaLimits(1000, 1000, 1000, FencingToken.MAX_PART,
-            new SessionLimits(100, TIMEOUT_MS * MS, 100, 100_000, 100_000, 0, 1_000_000),
-            ReplicaLimits.READ_QUEUE_LENGTH_DEFAULT, 1000);
+        final ReplicaLimits limits = new ReplicaLimits(1000).withApplyLimit(1000).withPendingLimit(1000)
+            .withSessions(new SessionLimits(100, TIMEOUT_MS * MS, 100, 100_000, 100_000, 0, 1_000_000))
+            .withPendingLength(1000);
         replica = new Replica(config, log, hardState, DoubtStore.NONE,
             SnapshotStore.inMemory(), SnapshotPolicy.BY_HAND,
             new RecordingSender(1),

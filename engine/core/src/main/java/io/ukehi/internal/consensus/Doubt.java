@@ -48,7 +48,7 @@ final class Doubt implements Eligibility, OlderCopies
 {
     private final RaftState state;
     private final DoubtStore store;
-    private final OldCopyCheck witnesses;
+    private final OldCopyCheck oldCopyCheck;
     private final Bootstrap bootstrap;
     private long doubtfulTo;
     /** Term of the leader that has answered last. */
@@ -59,11 +59,11 @@ final class Doubt implements Eligibility, OlderCopies
     /** Whether this new node has met a leader with entries. */
     private boolean isClusterFound;
 
-    Doubt(final RaftState state, final DoubtStore store, final OldCopyCheck witnesses, final Bootstrap bootstrap)
+    Doubt(final RaftState state, final DoubtStore store, final OldCopyCheck oldCopyCheck, final Bootstrap bootstrap)
     {
         this.state = state;
         this.store = store;
-        this.witnesses = witnesses;
+        this.oldCopyCheck = oldCopyCheck;
         this.bootstrap = bootstrap;
         this.doubtfulTo = store.doubtfulTo();
     }
@@ -73,7 +73,7 @@ final class Doubt implements Eligibility, OlderCopies
         isLossKnown = DoubtStore.NO_DOUBT != doubtfulTo;
         if (!store.isNew())
         {
-            witnesses.start();
+            oldCopyCheck.start();
         }
         askAgainNs = state.nowNs();
     }
@@ -87,13 +87,14 @@ final class Doubt implements Eligibility, OlderCopies
     @Override
     public boolean mayStand()
     {
-        return (!isDoubtful() || isBlank()) && witnesses.isOwnLogComplete();
+        return (!isDoubtful() || isBlank()) && oldCopyCheck.isOwnLogComplete();
     }
 
     @Override
     public boolean mayVoteFor(final long lastLogTerm, final long lastLogIndex)
     {
-        return (!isDoubtful() || (isBlank() && 0 == lastLogIndex)) && witnesses.isComplete(lastLogTerm, lastLogIndex);
+        return (!isDoubtful() || (isBlank() && 0 == lastLogIndex)) &&
+            oldCopyCheck.isComplete(lastLogTerm, lastLogIndex);
     }
 
     /** Whether this node has no entries, and knows of no earlier ones. */
@@ -130,7 +131,7 @@ final class Doubt implements Eligibility, OlderCopies
     @Override
     public void onAnswer(final int fromId, final Introduction said, final boolean hasKeptRunning)
     {
-        witnesses.onAnswer(fromId, said, hasKeptRunning);
+        oldCopyCheck.onAnswer(fromId, said, hasKeptRunning);
     }
 
     @Override
@@ -141,7 +142,7 @@ final class Doubt implements Eligibility, OlderCopies
             return false;
         }
         state.memory.isCopy(true);
-        witnesses.require();
+        oldCopyCheck.require();
         isLossKnown = true;
         if (Long.MAX_VALUE == doubtfulTo)
         {
@@ -175,7 +176,7 @@ final class Doubt implements Eligibility, OlderCopies
     int ask()
     {
         if (!isDoubtful() || answeredTerm == state.term() || !state.hasLeader() ||
-            !witnesses.isTermKnown() || state.nowNs() - askAgainNs < 0)
+            !oldCopyCheck.isTermKnown() || state.nowNs() - askAgainNs < 0)
         {
             return 0;
         }
@@ -192,14 +193,14 @@ final class Doubt implements Eligibility, OlderCopies
     void onLeaderLog(final int fromId, final long term, final long runId, final long lastIndex)
     {
         if (!isDoubtful() || runId != state.config.runId || term != state.term() ||
-            fromId != state.leaderId() || !witnesses.isTermKnown())
+            fromId != state.leaderId() || !oldCopyCheck.isTermKnown())
         {
             return;
         }
         if (lastIndex > 0 && store.isNew() && !isClusterFound && state.config.bootstrapTimeoutNs > 0)
         {
             isClusterFound = true;
-            witnesses.require();
+            oldCopyCheck.require();
         }
         else if (lastIndex > 0)
         {
@@ -221,7 +222,7 @@ final class Doubt implements Eligibility, OlderCopies
             CoverageMark.DOUBT_HEALED.hit();
             end();
         }
-        return isDoubtful() || !witnesses.isTermKnown() ? NOTHING : index;
+        return isDoubtful() || !oldCopyCheck.isTermKnown() ? NOTHING : index;
     }
 
     private void end()

@@ -10,7 +10,7 @@ import org.agrona.collections.Int2ObjectHashMap;
 /**
  * Asks the other voters after a start, because the data directory may be an older copy. A copy has forgotten terms,
  * votes and acknowledged entries. But each majority that counted this node had another voter in it, which remembers
- * them. The class is named after these voters: they are witnesses of this node's past, not voters without data.
+ * them. Settings and messages call these voters witnesses; they are ordinary voters with all the data.
  * <ol>
  *   <li>The node neither votes nor acknowledges until it <b>knows the term</b>. For that, all other voters must answer,
  *   or a leader that a majority without this node confirms. One leader's word is not enough: it may have been suspended

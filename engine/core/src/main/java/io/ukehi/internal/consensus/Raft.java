@@ -38,7 +38,7 @@ public final class Raft implements PeerHandler
     private final ReadIndex reads;
     private final FencingTokenState tokens;
     private final Doubt doubt;
-    private final OldCopyCheck witnesses;
+    private final OldCopyCheck oldCopyCheck;
     private final RunIds runIds;
     private final Introductions introductions;
     private final Bootstrap bootstrap;
@@ -65,9 +65,9 @@ public final class Raft implements PeerHandler
         this.tokens = tokens;
         tokens.observe(log.lastToken());
         this.state = new RaftState(config, log, hardState, sender, listener, events);
-        this.witnesses = new OldCopyCheck(state);
+        this.oldCopyCheck = new OldCopyCheck(state);
         this.bootstrap = new Bootstrap(state);
-        this.doubt = new Doubt(state, doubts, witnesses, bootstrap);
+        this.doubt = new Doubt(state, doubts, oldCopyCheck, bootstrap);
         this.runIds = new RunIds(state, doubt);
         this.introductions = new Introductions(state, runIds, doubt);
         this.reads = new ReadIndex(state, listener);
@@ -117,7 +117,7 @@ public final class Raft implements PeerHandler
         {
             election.standSoon();
         }
-        if (witnesses.isWaiting())
+        if (oldCopyCheck.isWaiting())
         {
             askOtherVoters();
         }
@@ -142,12 +142,12 @@ public final class Raft implements PeerHandler
     private void askOtherVoters()
     {
         final boolean isStanding = Role.PRE_CANDIDATE == state.role() || Role.CANDIDATE == state.role();
-        if (witnesses.term() > state.term() || (isStanding && !witnesses.isOwnLogComplete()))
+        if (oldCopyCheck.term() > state.term() || (isStanding && !oldCopyCheck.isOwnLogComplete()))
         {
-            election.follow(Math.max(witnesses.term(), state.term()), RaftListener.NO_LEADER);
+            election.follow(Math.max(oldCopyCheck.term(), state.term()), RaftListener.NO_LEADER);
         }
-        witnesses.doWork();
-        if (!witnesses.isTermKnown() && !reads.isAsking())
+        oldCopyCheck.doWork();
+        if (!oldCopyCheck.isTermKnown() && !reads.isAsking())
         {
             askForRead();
         }
@@ -402,7 +402,7 @@ public final class Raft implements PeerHandler
             case SNAPSHOT_CHUNK -> follower.receiver.onChunk(message);
             case ACK, SNAPSHOT_STATUS, READ_INDEX_REQUEST -> leadership.step(message);
             case TIMEOUT_NOW -> election.onTimeoutNow();
-            case READ_INDEX_REPLY -> witnesses.onReadIndex(reads.onReply(message));
+            case READ_INDEX_REPLY -> oldCopyCheck.onReadIndex(reads.onReply(message));
             case REPAIR_REQUEST -> repair.onRequest(message);
             case REPAIR_REPLY ->
             {
@@ -618,8 +618,8 @@ public final class Raft implements PeerHandler
      */
     public boolean isReplacedForGood()
     {
-        isReplacedForGood = isReplaced() &&
-            (isReplacedForGood || leaderCommitIndex() > 0 && state.log.lastIndex() >= leaderCommitIndex());
+        final boolean hasCaughtUp = leaderCommitIndex() > 0 && state.log.lastIndex() >= leaderCommitIndex();
+        isReplacedForGood = isReplaced() && (isReplacedForGood || hasCaughtUp);
         return isReplacedForGood;
     }
 
@@ -724,19 +724,19 @@ public final class Raft implements PeerHandler
      */
     public long doubtfulTo()
     {
-        return witnesses.isReported() ? Long.MAX_VALUE : doubt.doubtfulTo();
+        return oldCopyCheck.isReported() ? Long.MAX_VALUE : doubt.doubtfulTo();
     }
 
     /** Whether this node has yet to learn that its directory is no older copy: see {@link OldCopyCheck}. */
     public boolean isAwaitingVoters()
     {
-        return witnesses.isWaiting();
+        return oldCopyCheck.isWaiting();
     }
 
     /** Whether that wait keeps this node from voting or standing, or its acknowledgements from counting. */
     public boolean isHeldByVoters()
     {
-        return !witnesses.isOwnLogComplete() || witnesses.isAwaitingLeader();
+        return !oldCopyCheck.isOwnLogComplete() || oldCopyCheck.isAwaitingLeader();
     }
 
     /** Elections this node has stood in, pre-votes not counted. */

@@ -121,7 +121,7 @@ public final class RulesControl
             final String release = ClusterVersion.releaseOf(state.clusterVersion.protocolOf(id));
             throw new IllegalArgumentException("a hold needs Ukehi 0.5.0 or later on all members, and " +
                 (state.heard.isPresent(id) ? "member " + id + " runs " + release + ": upgrade Ukehi there first, " +
-                "without a new state machine version" : absence(id)));
+                "without a new state machine version" : describeAbsent(id)));
         }
         return agreed.withRulesHeld(true);
     }
@@ -136,7 +136,7 @@ public final class RulesControl
         {
             if (!state.heard.isPresent(id))
             {
-                throw stays(current, absence(id));
+                throw stays(current, describeAbsent(id));
             }
         }
         final int common = common(current);
@@ -156,7 +156,7 @@ public final class RulesControl
             final int id = current.members()[i];
             if (!state.heard.isPresent(id))
             {
-                throw stays(current, absence(id));
+                throw stays(current, describeAbsent(id));
             }
             if (highestOf(id) < version)
             {
@@ -183,7 +183,7 @@ public final class RulesControl
         return id == state.nodeId ? highest() : state.peers.of(id).rulesVersion;
     }
 
-    private static String absence(final int id)
+    private static String describeAbsent(final int id)
     {
         return "the leader has no contact with member " + id + ": try again when it runs and has caught up, or " +
             "remove it with \"ukehi members remove " + id + "\"";

@@ -20,8 +20,9 @@ import io.ukehi.internal.raft.Introduction;
  *   accepted;</li>
  *   <li>if both runs answer, two nodes <b>claim</b> one id. The later one is told, and stops.</li>
  * </ul>
- * An image of a running member has had the known run. A leader recognizes it by a log that ends before what that run
- * acknowledged. {@link OldCopyCheck} keeps a copy from voting while the members that could recognize it are down.
+ * A disk image that was taken while the member ran has the current {@code runId}, so this check cannot detect it. A
+ * leader recognizes it by a log that ends before what that run acknowledged.
+ * {@link OldCopyCheck} keeps a copy from voting while the members that could recognize it are down.
  * <p>
  * Release 0.1.0 sends no run id, which is read as 0. Its messages are accepted.
  */

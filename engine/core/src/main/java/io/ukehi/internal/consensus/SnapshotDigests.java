@@ -161,7 +161,7 @@ public final class SnapshotDigests
         if (!areEqual)
         {
             disputedIndex = Math.max(disputedIndex, index);
-            state.events.onStateDifference(index);
+            state.events.onSnapshotsDiffer(index);
         }
     }
 

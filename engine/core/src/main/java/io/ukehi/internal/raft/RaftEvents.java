@@ -63,7 +63,7 @@ public interface RaftEvents
      *
      * @param index of the snapshots compared.
      */
-    default void onStateDifference(final long index)
+    default void onSnapshotsDiffer(final long index)
     {
     }
 

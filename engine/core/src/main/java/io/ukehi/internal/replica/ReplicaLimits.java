@@ -33,59 +33,58 @@ public record ReplicaLimits(
     /** Bytes of queries that wait. */
     public static final int READ_QUEUE_LENGTH_DEFAULT = 1024 * 1024;
 
+    /** The defaults, without checks and without a limit of timers. */
     public ReplicaLimits(final int maxReplyLength)
     {
-        this(APPLY_LIMIT_DEFAULT, PENDING_LIMIT_DEFAULT, maxReplyLength, FencingToken.MAX_PART, SessionLimits.DEFAULT);
+        this(APPLY_LIMIT_DEFAULT, PENDING_LIMIT_DEFAULT, maxReplyLength, FencingToken.MAX_PART, SessionLimits.DEFAULT,
+            READ_QUEUE_LENGTH_DEFAULT, PENDING_LENGTH_DEFAULT, Configuration.NO_TIMER_LIMIT, CheckPolicy.OFF);
     }
 
-    public ReplicaLimits(
-        final int applyLimit,
-        final int pendingLimit,
-        final int maxReplyLength,
-        final long maxTokenSequence,
-        final SessionLimits sessions)
+    public ReplicaLimits withApplyLimit(final int value)
     {
-        this(
-            applyLimit, pendingLimit, maxReplyLength, maxTokenSequence, sessions, READ_QUEUE_LENGTH_DEFAULT,
-            PENDING_LENGTH_DEFAULT);
+        return new ReplicaLimits(value, pendingLimit, maxReplyLength, maxTokenSequence, sessions,
+            readQueueLength, pendingLength, timerLimit, checks);
     }
 
-    /** Limits of a member that asks for no limit of timers. */
-    public ReplicaLimits(
-        final int applyLimit,
-        final int pendingLimit,
-        final int maxReplyLength,
-        final long maxTokenSequence,
-        final SessionLimits sessions,
-        final int readQueueLength,
-        final long pendingLength)
+    public ReplicaLimits withPendingLimit(final int value)
     {
-        this(
-            applyLimit, pendingLimit, maxReplyLength, maxTokenSequence, sessions, readQueueLength, pendingLength,
-            Configuration.NO_TIMER_LIMIT);
+        return new ReplicaLimits(applyLimit, value, maxReplyLength, maxTokenSequence, sessions,
+            readQueueLength, pendingLength, timerLimit, checks);
     }
 
-    /** Limits of a member without checks. */
-    public ReplicaLimits(
-        final int applyLimit,
-        final int pendingLimit,
-        final int maxReplyLength,
-        final long maxTokenSequence,
-        final SessionLimits sessions,
-        final int readQueueLength,
-        final long pendingLength,
-        final int timerLimit)
+    public ReplicaLimits withMaxTokenSequence(final long value)
     {
-        this(
-            applyLimit, pendingLimit, maxReplyLength, maxTokenSequence, sessions, readQueueLength, pendingLength,
-            timerLimit, CheckPolicy.OFF);
+        return new ReplicaLimits(applyLimit, pendingLimit, maxReplyLength, value, sessions,
+            readQueueLength, pendingLength, timerLimit, checks);
     }
 
-    /** The same limits, with other settings for checks. */
-    public ReplicaLimits with(final CheckPolicy policy)
+    public ReplicaLimits withSessions(final SessionLimits value)
     {
-        return new ReplicaLimits(
-            applyLimit, pendingLimit, maxReplyLength, maxTokenSequence, sessions, readQueueLength, pendingLength,
-            timerLimit, policy);
+        return new ReplicaLimits(applyLimit, pendingLimit, maxReplyLength, maxTokenSequence, value,
+            readQueueLength, pendingLength, timerLimit, checks);
+    }
+
+    public ReplicaLimits withReadQueueLength(final int value)
+    {
+        return new ReplicaLimits(applyLimit, pendingLimit, maxReplyLength, maxTokenSequence, sessions,
+            value, pendingLength, timerLimit, checks);
+    }
+
+    public ReplicaLimits withPendingLength(final long value)
+    {
+        return new ReplicaLimits(applyLimit, pendingLimit, maxReplyLength, maxTokenSequence, sessions,
+            readQueueLength, value, timerLimit, checks);
+    }
+
+    public ReplicaLimits withTimerLimit(final int value)
+    {
+        return new ReplicaLimits(applyLimit, pendingLimit, maxReplyLength, maxTokenSequence, sessions,
+            readQueueLength, pendingLength, value, checks);
+    }
+
+    public ReplicaLimits with(final CheckPolicy value)
+    {
+        return new ReplicaLimits(applyLimit, pendingLimit, maxReplyLength, maxTokenSequence, sessions,
+            readQueueLength, pendingLength, timerLimit, value);
     }
 }

@@ -207,11 +207,12 @@ public final class SessionGate
         // New clients are refused before those with a session have to wait. But only a session can confirm the
         // replies of a name, or remove the name.
         final Senders senders = sessions.senders();
-        final boolean isUrgent =
-            isOperator || senders.areIdleOnesLarge() || null != claim && null != senders.get(claim.name());
+        final boolean isKnownName = null != claim && null != senders.get(claim.name());
+        final boolean isUrgent = isOperator || senders.areIdleOnesLarge() || isKnownName;
         // The replies of a name outlive its session, so all names share what the sessions share.
         final int sharers = sessions.count() + opensInFlight + (null == claim ? 0 : senders.count());
-        if (isNew && (sessions.count() + opensInFlight >= sessionLimit || !isUrgent && sessions.memory().isCrowded()))
+        final boolean lacksMemory = !isUrgent && sessions.memory().isCrowded();
+        if (isNew && (sessions.count() + opensInFlight >= sessionLimit || lacksMemory))
         {
             CoverageMark.SESSION_LIMIT_REACHED.hit();
             onRefused();
@@ -295,9 +296,8 @@ public final class SessionGate
             offset + SessionCommandEntryDecoder.sequenceEncodingOffset(), LITTLE_ENDIAN);
         final long firstUnanswered = payload.getLong(
             offset + SessionCommandEntryDecoder.firstUnansweredEncodingOffset(), LITTLE_ENDIAN);
-        if (sessionId < 1 || firstUnanswered < 1 || firstUnanswered > sequence || EntryType.SESSION_COMMAND != type &&
-            (!takesKeysAndNames() ||
-                CommandLayout.MALFORMED == CommandLayout.headLength(type, payload, offset, length)))
+        if (sessionId < 1 || firstUnanswered < 1 || firstUnanswered > sequence ||
+            !hasValidHead(type, payload, offset, length))
         {
             return Refusal.MALFORMED.code;
         }
@@ -328,6 +328,16 @@ public final class SessionGate
             pending.add(index, raft.term(), session.id(), sequence, length);
         }
         return index;
+    }
+
+    private boolean hasValidHead(final int type, final DirectBuffer payload, final int offset, final int length)
+    {
+        if (EntryType.SESSION_COMMAND == type)
+        {
+            return true;
+        }
+        return takesKeysAndNames() &&
+            CommandLayout.MALFORMED != CommandLayout.headLength(type, payload, offset, length);
     }
 
     private long noSession(final long sessionId)
@@ -362,13 +372,15 @@ public final class SessionGate
             return Refusal.OUT_OF_ORDER.code;
         }
         final SessionProposals proposals = session.proposals(term);
-        if (proposals.count() > 0 && mustWait(session, proposals, sequence, firstUnanswered, length) ||
-            !pending.hasRoom(length) || isGreedy(session, sequence, proposals.bytes()))
+        final boolean waitsForOthers =
+            proposals.count() > 0 && mustWait(session, proposals, sequence, firstUnanswered, length);
+        if (waitsForOthers || !pending.hasRoom(length) || isGreedy(session, sequence, proposals.bytes()))
         {
             return Refusal.BACK_PRESSURED.code;
         }
-        if (!session.hasRoomFor(sequence, firstUnanswered, 0) ||
-            !sessions.memory().admits(session, proposals, firstUnanswered) && !ReplyMemory.isExempt(type, session))
+        final boolean hasMemory =
+            sessions.memory().admits(session, proposals, firstUnanswered) || ReplyMemory.isExempt(type, session);
+        if (!session.hasRoomFor(sequence, firstUnanswered, 0) || !hasMemory)
         {
             // Only a command that confirms more replies can pass, so the client must send this one again.
             CoverageMark.SESSION_BUSY.hit();
@@ -507,7 +519,8 @@ public final class SessionGate
      */
     public int doWork(final long nowNs, final ClientPresence clients)
     {
-        if (isKeepAliveDueKnown && nowNs - keepAliveDueNs < 0 || refusal() < 0)
+        final boolean isEarly = isKeepAliveDueKnown && nowNs - keepAliveDueNs < 0;
+        if (isEarly || refusal() < 0)
         {
             return 0;
         }
@@ -553,7 +566,8 @@ public final class SessionGate
                 }
             }
         }
-        if (count > 0 || isAnyAway && 0 == proposed || applier.keys().hasExpired(raft.clusterTimeNs()))
+        final boolean mustTimePass = isAnyAway && 0 == proposed;
+        if (count > 0 || mustTimePass || applier.keys().hasExpired(raft.clusterTimeNs()))
         {
             proposed += proposeKeepAlive(count);
         }
@@ -614,7 +628,8 @@ public final class SessionGate
             return false;
         }
         final long nextIndex = applier.appliedIndex() + 1;
-        return sessions.count() > 0 || nextIndex <= log.lastIndex() && log.termAt(nextIndex) != raft.term();
+        final boolean hasBacklog = nextIndex <= log.lastIndex() && log.termAt(nextIndex) != raft.term();
+        return sessions.count() > 0 || hasBacklog;
     }
 
     /** The reason why this node cannot decide about sessions now; 0 if it can. */

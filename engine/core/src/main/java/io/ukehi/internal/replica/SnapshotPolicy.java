@@ -75,9 +75,10 @@ public record SnapshotPolicy(
     /** Bytes a second with which a backup is read by default: 32 MiB. */
     public static final int TRANSFER_RATE_DEFAULT = 32 * 1024 * 1024;
 
-    /** Snapshots on request only. */
+    /** Snapshots on request only. Its copies take them regardless of the cost, and as fast as possible. */
     public static final SnapshotPolicy BY_HAND = new SnapshotPolicy(
-        0, 0, 0, 0, TAIL_ENTRIES_DEFAULT, LAG_ENTRIES_DEFAULT, SLICE_LENGTH_DEFAULT);
+        0, 0, 0, 0, TAIL_ENTRIES_DEFAULT, LAG_ENTRIES_DEFAULT, SLICE_LENGTH_DEFAULT,
+        0, 0, Long.MAX_VALUE, MAX_WRITE_RATE, 0, MAX_WRITE_RATE);
 
     public SnapshotPolicy
     {
@@ -93,19 +94,42 @@ public record SnapshotPolicy(
         }
     }
 
-    /** At each multiple of entries, regardless of the cost, and as fast as possible. */
-    public SnapshotPolicy(
-        final long entries,
-        final long bytes,
-        final long intervalNs,
-        final long minEntries,
-        final long tailEntries,
-        final long lagEntries,
-        final int sliceLength)
+    public SnapshotPolicy withEntries(final long value)
     {
-        this(entries, bytes, intervalNs, minEntries, tailEntries, lagEntries, sliceLength,
-            0, 0, Long.MAX_VALUE,
-            MAX_WRITE_RATE, 0, MAX_WRITE_RATE);
+        return copy(value, bytes, intervalNs, minEntries, tailEntries, lagEntries, sliceLength);
+    }
+
+    public SnapshotPolicy withBytes(final long value)
+    {
+        return copy(entries, value, intervalNs, minEntries, tailEntries, lagEntries, sliceLength);
+    }
+
+    public SnapshotPolicy withIntervalNs(final long value)
+    {
+        return copy(entries, bytes, value, minEntries, tailEntries, lagEntries, sliceLength);
+    }
+
+    public SnapshotPolicy withMinEntries(final long value)
+    {
+        return copy(entries, bytes, intervalNs, value, tailEntries, lagEntries, sliceLength);
+    }
+
+    public SnapshotPolicy withSliceLength(final int value)
+    {
+        return copy(entries, bytes, intervalNs, minEntries, tailEntries, lagEntries, value);
+    }
+
+    public SnapshotPolicy keeping(final long tail, final long lag)
+    {
+        return copy(entries, bytes, intervalNs, minEntries, tail, lag, sliceLength);
+    }
+
+    private SnapshotPolicy copy(
+        final long newEntries, final long newBytes, final long newIntervalNs, final long newMinEntries, final long tail,
+        final long lag, final int slice)
+    {
+        return new SnapshotPolicy(newEntries, newBytes, newIntervalNs, newMinEntries, tail, lag, slice,
+            logPercent, minLogBytes, maxLogBytes, bytesPerSecond, segmentLength, leastBytesPerSecond);
     }
 
     /** A copy in which a snapshot by entries waits until the log is long enough. */

@@ -31,7 +31,7 @@ class SnapshotDigestsTest
             }
 
             @Override
-            public void onStateDifference(final long index)
+            public void onSnapshotsDiffer(final long index)
             {
                 differences.add(index);
             }

@@ -1,11 +1,6 @@
 package io.ukehi.internal.replica;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.ukehi.codecs.entry.SessionCommandEntryEncoder;
-import io.ukehi.fencing.FencingToken;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.raft.DoubtStore;
 import io.ukehi.internal.raft.InMemoryHardState;
@@ -18,12 +13,17 @@ import io.ukehi.internal.statemachine.SessionState;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.StateMachine;
-import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import java.util.stream.IntStream;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The memory for the replies that sessions keep, in a cluster of one whose leader commits in the same cycle. */
 class KeptRepliesTest
@@ -64,9 +64,9 @@ class KeptRepliesTest
             config, log, hardState, DoubtStore.NONE,
             SnapshotStore.inMemory(), SnapshotPolicy.BY_HAND,
             new RecordingSender(1),
-            new Sized(), new ReplicaLimits(1000, 1000, LONG, FencingToken.MAX_PART,
-            new SessionLimits(100, TIMEOUT_MS * MS, 10_000, 4_000_000, 100_000, 0, ownLimit),
-            ReplicaLimits.READ_QUEUE_LENGTH_DEFAULT, 100_000), new IgnoringListener());
+            new Sized(), new ReplicaLimits(LONG).withApplyLimit(1000).withPendingLimit(1000)
+                .withSessions(new SessionLimits(100, TIMEOUT_MS * MS, 10_000, 4_000_000, 100_000, 0, ownLimit))
+                .withPendingLength(100_000), new IgnoringListener());
         replica.start();
     }
 

@@ -50,7 +50,8 @@ class LeaderSnapshotTest extends ReplicaHarness
     private void lead(final int stateLength, final long entries, final long intervalNs)
     {
         replica = new Replica(new RaftConfig(1, 1, 2, 3), log, hardState, DoubtStore.NONE,
-            store, new SnapshotPolicy(entries, 0, intervalNs, 0, 1000, 1000, 1 << 20),
+            store, SnapshotPolicy.BY_HAND.withEntries(entries).withIntervalNs(intervalNs).keeping(1000, 1000)
+                .withSliceLength(1 << 20),
             sender,
             new Simple(new UnsafeBuffer(new byte[stateLength])), new ReplicaLimits(1000), told);
         replica.start();

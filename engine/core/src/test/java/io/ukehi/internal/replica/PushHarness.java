@@ -1,8 +1,5 @@
 package io.ukehi.internal.replica;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
-import io.ukehi.fencing.FencingToken;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.log.HardStateFile;
 import io.ukehi.internal.log.LogConfig;
@@ -23,10 +20,13 @@ import io.ukehi.statemachine.Services;
 import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.statemachine.SnapshotTask;
 import io.ukehi.statemachine.StateMachine;
-import java.util.ArrayList;
-import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /** A group of one whose state machine sends messages to its clients. */
 abstract class PushHarness
@@ -155,10 +155,11 @@ abstract class PushHarness
         }
         echo = new Echo();
         replica = new Replica(config, wal, hardState, DoubtStore.NONE,
-            store, new SnapshotPolicy(50, 0, 0, 0, 10, 20, 2000),
+            store, SnapshotPolicy.BY_HAND.withEntries(50).keeping(10, 20).withSliceLength(2000),
             new RecordingSender(1), echo,
-            new ReplicaLimits(1000, 1000, 1000, FencingToken.MAX_PART, new SessionLimits(
-                10, sessionTimeoutNs, 100, 10_000, 10_000, retention, Long.MAX_VALUE)), new Told());
+            new ReplicaLimits(1000).withApplyLimit(1000).withPendingLimit(1000)
+                .withSessions(new SessionLimits( 10, sessionTimeoutNs, 100, 10_000, 10_000, retention, Long.MAX_VALUE)),
+                    new Told());
         replica.start();
         while (Role.LEADER != replica.raft().role() || replica.appliedIndex() < wal.lastIndex())
         {

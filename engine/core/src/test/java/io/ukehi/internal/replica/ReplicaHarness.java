@@ -190,7 +190,7 @@ abstract class ReplicaHarness
             DoubtStore.NONE,
             SnapshotStore.inMemory(), SnapshotPolicy.BY_HAND,
             sender, machine,
-            new ReplicaLimits(applyLimit, pendingLimit, 1000, FencingToken.MAX_PART, SessionLimits.DEFAULT), told);
+            new ReplicaLimits(1000).withApplyLimit(applyLimit).withPendingLimit(pendingLimit), told);
         replica.start();
         return replica;
     }

@@ -103,9 +103,8 @@ class ReplicaQueryTest
             config, log, hardState, DoubtStore.NONE,
             SnapshotStore.inMemory(), SnapshotPolicy.BY_HAND,
             sender, machine,
-            new ReplicaLimits(
-                applyLimit, 1000, 1000, FencingToken.MAX_PART, SessionLimits.DEFAULT, readQueueLength,
-                ReplicaLimits.PENDING_LENGTH_DEFAULT), new Told());
+            new ReplicaLimits(1000).withApplyLimit(applyLimit).withPendingLimit(1000)
+                .withReadQueueLength(readQueueLength), new Told());
         replica.start();
     }
 

@@ -1,13 +1,5 @@
 package io.ukehi.internal.replica;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import io.ukehi.fencing.FencingToken;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.raft.DoubtStore;
 import io.ukehi.internal.raft.EntryCursor;
@@ -24,13 +16,6 @@ import io.ukehi.statemachine.ClientIdentity;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.StateMachine;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Queue;
-import java.util.Set;
-import java.util.function.IntConsumer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,6 +23,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.function.IntConsumer;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Sessions of a cluster of one, whose leader commits what it takes in the same cycle. */
 class SessionGateTest
@@ -172,8 +172,8 @@ class SessionGateTest
             DoubtStore.NONE,
             SnapshotStore.inMemory(), SnapshotPolicy.BY_HAND,
             new RecordingSender(1), counter,
-            new ReplicaLimits(1000, pendingLimit, 100_000, FencingToken.MAX_PART, limits,
-                ReplicaLimits.READ_QUEUE_LENGTH_DEFAULT, pendingLength),
+            new ReplicaLimits(100_000).withApplyLimit(1000).withPendingLimit(pendingLimit).withSessions(limits)
+                .withPendingLength(pendingLength),
             new Told());
         replica.start();
     }

@@ -15,7 +15,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SnapshotScheduleTest
 {
     private static final int CHUNK_LENGTH = 512;
-    private static final SnapshotPolicy POLICY = new SnapshotPolicy(100, 0, 0, 0, 0, 0, 1000);
+    private static final SnapshotPolicy POLICY = SnapshotPolicy.BY_HAND.withEntries(100).keeping(0, 0)
+        .withSliceLength(1000);
 
     private static SnapshotManifest manifest(final long index, final long length)
     {
@@ -196,7 +197,7 @@ class SnapshotScheduleTest
     /** The least log has 400 entries, and the first common index is far away. */
     private static Member byBytes(final long length)
     {
-        return new Member(new SnapshotPolicy(10_000, 0, 0, 0, 0, 0, 1000)
+        return new Member(SnapshotPolicy.BY_HAND.withEntries(10_000).keeping(0, 0).withSliceLength(1000)
             .amortized(100, Long.MAX_VALUE).sparing(4_000).adaptive(1_000, 1), length);
     }
 
@@ -276,7 +277,8 @@ class SnapshotScheduleTest
         final long entries, final long minLog, final long distance)
     {
         final Member member =
-            new Member(new SnapshotPolicy(entries, 0, 0, 0, 0, 0, 1000).amortized(100, 1).sparing(minLog), 1_000_000);
+            new Member(SnapshotPolicy.BY_HAND.withEntries(entries).keeping(0, 0).withSliceLength(1000).amortized(
+                100, 1).sparing(minLog), 1_000_000);
         member.schedule.isAtOwnTime = true;
         member.applyTo(2 * distance);
         assertEquals(List.of(distance, 2 * distance), member.taken);
@@ -288,7 +290,8 @@ class SnapshotScheduleTest
     void shouldCountASkippedSnapshotOnlyAfterTheLeastLogOrEntries(final long entries, final int count)
     {
         final SnapshotPolicy policy =
-            new SnapshotPolicy(entries, 0, 0, 0, 0, 0, 1000).amortized(100, Long.MAX_VALUE).sparing(4_000);
+            SnapshotPolicy.BY_HAND.withEntries(entries).keeping(0, 0).withSliceLength(1000).amortized(
+                100, Long.MAX_VALUE).sparing(4_000);
         final Member member = new Member(policy, 500);
         member.isSkippedByLeader = true;
         final SkippedSnapshots skipped = new SkippedSnapshots(policy);

@@ -110,7 +110,7 @@ class TimerTest
                 new InMemoryHardState(), DoubtStore.NONE,
                 SnapshotStore.inMemory(), SnapshotPolicy.BY_HAND,
                 new RecordingSender(id, message -> members.get(message.to() - 1).inbox.add(message)),
-                alarms, new ReplicaLimits(100, 100, 1_000, 0xFFFF_FFFFL, SessionLimits.DEFAULT), this);
+                alarms, new ReplicaLimits(1_000).withApplyLimit(100).withPendingLimit(100), this);
             replica.start();
         }
 

@@ -25,9 +25,9 @@ final class Limits
     static Finding externalDriver(final NodeContext context)
     {
         final String what = "media driver";
-        final String absence = NamedDirectory.absence(context.aeronDirectoryName());
-        return null == absence ? Finding.ok(what, "an external one runs in " + context.aeronDirectoryName()) :
-            Finding.problem(what, absence + ". With " + NodeContext.DRIVER_MODE_PROP_NAME +
+        final String noDriver = NamedDirectory.whyNoDriver(context.aeronDirectoryName());
+        return null == noDriver ? Finding.ok(what, "an external one runs in " + context.aeronDirectoryName()) :
+            Finding.problem(what, noDriver + ". With " + NodeContext.DRIVER_MODE_PROP_NAME +
                 " = EXTERNAL the driver must run before the member starts");
     }
 

@@ -69,13 +69,18 @@ public final class TopicLink
             }
             isInDoubt |= Outcome.COMMITTED != outcome;
         });
-        // The client sends each command until it is applied, or loses the name. Then sender() throws the reason.
         if (isInDoubt)
         {
             isInDoubt = false;
-            target.sender();
+            throwIfNameIsLost();
         }
         return workCount;
+    }
+
+    /** The client sends each command until it is applied, or until it loses the name. Only sender() has the reason. */
+    private void throwIfNameIsLost() throws SenderException
+    {
+        target.sender();
     }
 
     private boolean isAccepted(final Message message)

@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 
 /**
@@ -49,7 +50,7 @@ final class Callbacks
     private final AtomicBoolean isHelperStarting = new AtomicBoolean();
     private final AtomicInteger helperCount = new AtomicInteger();
     private final ErrorHandler errors;
-    private final Exceptions exceptions;
+    private final Function<String, RuntimeException> newReport;
     private final IntConsumer room;
     private final long maxDelayNs;
     private final CallbackThreads threads;
@@ -64,11 +65,11 @@ final class Callbacks
 
     /** @param room frees the room of a call with a length. */
     Callbacks(
-        final ErrorHandler errors, final Exceptions exceptions, final IntConsumer room, final long messageTimeoutNs,
-        final CallbackThreads threads)
+        final ErrorHandler errors, final Function<String, RuntimeException> newReport, final IntConsumer room,
+        final long messageTimeoutNs, final CallbackThreads threads)
     {
         this.errors = errors;
-        this.exceptions = exceptions;
+        this.newReport = newReport;
         this.room = room;
         this.threads = threads;
         maxDelayNs = Math.max(2 * MAX_STEP_NS, messageTimeoutNs / 2);
@@ -111,8 +112,9 @@ final class Callbacks
         blockedNs = null != task && task == watched ? blockedNs + stepNs : 0;
         watched = task;
         final long waitedNs = null == next ? 0 : watchedNs - next.addedNs;
+        final boolean keepsBlocking = waitedNs >= 2 * BLOCKED_NS && blockedNs >= MAX_STEP_NS;
         // A long queue of quick callbacks keeps its order for as long as the timeout allows.
-        if (waitedNs >= maxDelayNs || waitedNs >= 2 * BLOCKED_NS && blockedNs >= MAX_STEP_NS)
+        if (waitedNs >= maxDelayNs || keepsBlocking)
         {
             final StackTraceElement[] place = worker.getStackTrace();
             spread();
@@ -146,8 +148,7 @@ final class Callbacks
 
     private void report(final String what, final StackTraceElement[] place)
     {
-        final RuntimeException report =
-            exceptions.general(what + ": give it an executor, as with thenApplyAsync", null);
+        final RuntimeException report = newReport.apply(what + ": give it an executor, as with thenApplyAsync");
         report.setStackTrace(place);
         try
         {

@@ -41,8 +41,8 @@ public final class ClientThreads implements Runner
         this.settings = settings;
         this.admission = admission;
         errors = null == settings.errorHandler() ? ClientErrors::log : settings.errorHandler();
-        callbacks = new Callbacks(errors, admission.exceptions, admission::free, settings.messageTimeoutNs(),
-            new CallbackThreads(CallbackThreads.MAX_PLATFORM_THREADS));
+        callbacks = new Callbacks(errors, text -> admission.exceptions.general(text, null), admission::free,
+            settings.messageTimeoutNs(), new CallbackThreads(CallbackThreads.MAX_PLATFORM_THREADS));
         calls = new AsyncCalls(admission, callbacks::add);
     }
 

@@ -66,7 +66,8 @@ final class ReadCall extends ClientCall
     @Override
     boolean advance(final long nowNs)
     {
-        if (isEnded() || !isOverdue(nowNs) && nowNs - dueNs < 0)
+        final boolean isDue = isOverdue(nowNs) || nowNs - dueNs >= 0;
+        if (isEnded() || !isDue)
         {
             return isEnded();
         }

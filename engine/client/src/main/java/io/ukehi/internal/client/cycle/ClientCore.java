@@ -121,7 +121,7 @@ public final class ClientCore implements ResponseHandler, MemberClusters.Listene
                 (id, source, position, credit, bytes) ->
                     leader.isFound() && requests.subscribe(leader.member(), id, source, position, credit, bytes),
                 settings.keepAliveTimeoutNs(), listeners::keep);
-            pushes.absence(memberReport::obstacles);
+            pushes.explainNoLeaderWith(memberReport::obstacles);
             hasMessagesUpTo = pushes::hasReceived;
         }
         catch (final Throwable ex)
@@ -305,7 +305,7 @@ public final class ClientCore implements ResponseHandler, MemberClusters.Listene
         {
             return isSessionRefused() ? ResultCodes.SESSION_LIMIT : ResultCodes.NOT_CONNECTED;
         }
-        return leader.absence();
+        return leader.whyNoLeader();
     }
 
     /** As {@code UkehiClient.offerQuery}. */

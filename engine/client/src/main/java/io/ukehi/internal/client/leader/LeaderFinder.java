@@ -57,7 +57,7 @@ public final class LeaderFinder
     private long backoffNs;
     private int attempts;
     private int redirects;
-    private long absence = Publication.NOT_CONNECTED;
+    private long whyNoLeader = Publication.NOT_CONNECTED;
 
     public LeaderFinder(
         final int memberCount,
@@ -89,9 +89,9 @@ public final class LeaderFinder
      * The result for callers, by the members' answers since the search began: {@link Publication#NOT_CONNECTED} if
      * nothing, {@link ResultCodes#NO_LEADER} or {@link ResultCodes#SESSION_LIMIT}.
      */
-    public long absence()
+    public long whyNoLeader()
     {
-        return absence;
+        return whyNoLeader;
     }
 
     /** Highest term heard of. */
@@ -120,7 +120,7 @@ public final class LeaderFinder
         backoffNs = backoffMinNs;
         attempts = 0;
         redirects = 0;
-        absence = Publication.NOT_CONNECTED;
+        whyNoLeader = Publication.NOT_CONNECTED;
         named = NONE;
     }
 
@@ -163,7 +163,7 @@ public final class LeaderFinder
             // The term of a node without a cluster has nothing to do with the terms of the cluster.
             term = Math.max(term, newTerm);
         }
-        absence = ConnectCode.SESSION_LIMIT == code ? ResultCodes.SESSION_LIMIT : ResultCodes.NO_LEADER;
+        whyNoLeader = ConnectCode.SESSION_LIMIT == code ? ResultCodes.SESSION_LIMIT : ResultCodes.NO_LEADER;
         // Only the answer to the last Connect is followed: two contradictory ones would double the number of Connects.
         if (ConnectCode.REDIRECT == code && correlationId == lastCorrelationId && NONE == leader &&
             NONE != likely && likely != from && redirects < memberCount)
@@ -222,8 +222,10 @@ public final class LeaderFinder
 
     private boolean onLeader(final int from, final long newTerm)
     {
-        final boolean isBelievable = newTerm >= term || NONE == leader && attempts > 2 * memberCount;
-        if (!isBelievable || NONE != leader && newTerm == term)
+        final boolean hasSearchedLong = NONE == leader && attempts > 2 * memberCount;
+        final boolean isBelievable = newTerm >= term || hasSearchedLong;
+        final boolean isKnown = NONE != leader && newTerm == term;
+        if (!isBelievable || isKnown)
         {
             return false;
         }

@@ -95,9 +95,9 @@ public final class LeaderLink
     }
 
     /** Why there is no leader: what {@code UkehiClient.offer} returns. */
-    public long absence()
+    public long whyNoLeader()
     {
-        return finder.absence();
+        return finder.whyNoLeader();
     }
 
     /** Searches for the leader, with the likely one first unless that is null. */
@@ -155,7 +155,7 @@ public final class LeaderLink
         for (final Member member : members.all())
         {
             // The address of a removed member may be another cluster's by now, where this client would take a place.
-            final boolean isWanted = member.isExpected || member.isOpen && clusters.isOwn(member);
+            final boolean isWanted = member.isExpected || isOpenAndOwn(member);
             if (member != leader && isWanted && --member.pause < 0)
             {
                 final boolean isSent = member.isOpen && member.isHeard ?
@@ -174,7 +174,12 @@ public final class LeaderLink
      */
     public boolean isOpen(final Member member, final long nowNs)
     {
-        return member == leader || member.isOpen && clusters.isOwn(member) || urge(member, nowNs);
+        return member == leader || isOpenAndOwn(member) || urge(member, nowNs);
+    }
+
+    private boolean isOpenAndOwn(final Member member)
+    {
+        return member.isOpen && clusters.isOwn(member);
     }
 
     /** As {@link #isOpen}, for a request that changes something, which must not follow a Connect to another process. */

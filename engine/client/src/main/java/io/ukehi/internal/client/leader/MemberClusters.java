@@ -163,8 +163,8 @@ public final class MemberClusters
         for (final Member member : members.all())
         {
             // A list from before the cluster had an identity may name an address that has changed hands since.
-            if (0 == own && member.isExpected &&
-                (members.isConfiguredIn(member.identity) || !isSplit() && isOfMost(member.identity)))
+            final boolean isUndisputed = !isSplit() && isOfMost(member.identity);
+            if (0 == own && member.isExpected && (members.isConfiguredIn(member.identity) || isUndisputed))
             {
                 own = member.identity;
             }
@@ -186,7 +186,8 @@ public final class MemberClusters
         {
             common = member.isExpected && 0 != member.identity ? member.identity : common;
         }
-        if (common != own && (!isChecked && members.isConfiguredIn(common) || isOfMost(common)))
+        final boolean isFirstChoice = !isChecked && members.isConfiguredIn(common);
+        if (common != own && (isFirstChoice || isOfMost(common)))
         {
             own = common;
             mayHaveBegun = 0 != own;

@@ -83,7 +83,7 @@ public final class AeronLink implements AutoCloseable
         if (null != host && (NamedDirectory.isPlanted(host) || NamedDirectory.isDenied(host)))
         {
             // Aeron would try again for ever.
-            throw new IllegalStateException(NamedDirectory.absence(host));
+            throw new IllegalStateException(NamedDirectory.whyNoDriver(host));
         }
         final Aeron.Context context = null == host ? driver.launch() : new Aeron.Context().aeronDirectoryName(host);
         isDriverChanged = false;

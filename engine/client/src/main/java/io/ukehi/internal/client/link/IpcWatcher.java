@@ -226,10 +226,10 @@ final class IpcWatcher implements AutoCloseable
         final String known = null == driver ? null : driver.directoryName();
         if (null != named)
         {
-            final String absence = NamedDirectory.absence(named);
-            problem = null == absence ? problem : absence;
+            final String noDriver = NamedDirectory.whyNoDriver(named);
+            problem = null == noDriver ? problem : noDriver;
             isDenied = NamedDirectory.isDeniedForGood(named);
-            return null == absence ? named : null;
+            return null == noDriver ? named : null;
         }
         if (null != known && (null == probe && driver.isExternal() ?
             NamedDirectory.isActive(known) : search.hasMember(known, member.memberId())))

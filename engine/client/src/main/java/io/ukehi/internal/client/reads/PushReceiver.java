@@ -35,7 +35,7 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
     private static final int MAX_UNANSWERED = 4;
 
     /** Why members give the client no keys, a line each; empty or null if there is nothing to tell. */
-    Supplier<String> absence = () -> "";
+    Supplier<String> noLeaderText = () -> "";
     private final PushListener listener;
     private final Consumer<Throwable> failures;
     private final StreamReceiver receiver;
@@ -304,7 +304,7 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
         }
         if (0 == connects)
         {
-            return "the client looks for a leader" + absence.get();
+            return "the client looks for a leader" + noLeaderText.get();
         }
         return null == refusal && receiver.silenceNs(nowNs) > MAX_UNANSWERED * intervalNs ?
             "the leader does not answer: it may run a version without messages to clients" : refusal;

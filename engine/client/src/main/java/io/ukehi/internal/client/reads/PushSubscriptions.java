@@ -19,7 +19,7 @@ public final class PushSubscriptions
     private final StreamReceiver.Requests link;
     private final long intervalNs;
     private final Consumer<Throwable> failures;
-    private Supplier<String> absence = () -> "";
+    private Supplier<String> noLeaderText = () -> "";
     private PushReceiver ofSession;
     private int lastOrdinal;
     private long identity;
@@ -70,9 +70,9 @@ public final class PushSubscriptions
     }
 
     /** Sets the text with which later subscriptions explain why they have no leader. */
-    public void absence(final Supplier<String> reasons)
+    public void explainNoLeaderWith(final Supplier<String> reasons)
     {
-        absence = reasons;
+        noLeaderText = reasons;
     }
 
     private PushReceiver add(
@@ -85,7 +85,7 @@ public final class PushSubscriptions
     {
         final PushReceiver receiver = new PushReceiver(
             ++lastOrdinal, kind, id, from, filterOffset, filter, link, intervalNs, listener, failures);
-        receiver.absence = absence;
+        receiver.noLeaderText = noLeaderText;
         receivers.add(receiver);
         return receiver;
     }

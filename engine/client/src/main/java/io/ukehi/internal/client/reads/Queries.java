@@ -73,7 +73,7 @@ public final class Queries
         final boolean isForLeader = Consistency.LINEARIZABLE == consistency || Consistency.LEASE == consistency;
         if (isForLeader && !leader.isFound())
         {
-            return leader.absence();
+            return leader.whyNoLeader();
         }
         final Member member = isForLeader ? leader.member() : choose(memberId);
         final long nowNs = clock.nanoTime();

@@ -56,8 +56,8 @@ final class Confirmations
 
     int doWork(final Member leader, final long sessionId, final long firstUnanswered, final long nowNs)
     {
-        if (untoldBytes < FEW_BYTES || untoldBytes < MANY_BYTES && nowNs - toldNs < DELAY_NS || !leader.takesParts() ||
-            !requests.confirm(leader, sessionId, firstUnanswered))
+        final boolean isDue = untoldBytes >= (nowNs - toldNs < DELAY_NS ? MANY_BYTES : FEW_BYTES);
+        if (!isDue || !leader.takesParts() || !requests.confirm(leader, sessionId, firstUnanswered))
         {
             return 0;
         }

@@ -362,7 +362,8 @@ public final class Session
         {
             return true;
         }
-        if (NO_ID != life.id() && (isRefused || isOpened && opened.sessionId() != life.id()))
+        final boolean isAnother = isOpened && opened.sessionId() != life.id();
+        if (NO_ID != life.id() && (isRefused || isAnother))
         {
             // The leader refuses no client that still has a session.
             life.on(Event.GONE);
@@ -394,8 +395,9 @@ public final class Session
         }
         final boolean isOpened =
             SenderCode.OK.value() == opened.codeRaw() && opened.sessionId() > 0 && opened.window() > 0;
-        if (NO_ID != life.id() && (isOpened ? opened.sessionId() != life.id() : opened.index() >= life.id()) ||
-            SenderCode.SESSION_ENDED.value() == opened.codeRaw())
+        final boolean isSuperseded =
+            NO_ID != life.id() && (isOpened ? opened.sessionId() != life.id() : opened.index() >= life.id());
+        if (isSuperseded || SenderCode.SESSION_ENDED.value() == opened.codeRaw())
         {
             // The next session's request shows who has the name.
             life.on(Event.OVER);

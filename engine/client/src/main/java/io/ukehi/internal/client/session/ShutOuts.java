@@ -70,8 +70,12 @@ final class ShutOuts
     boolean isDrained(
         final long firstUnanswered, final LongPredicate hasMessagesUpTo, final long timeoutNs, final long nowNs)
     {
-        return isShutOut() &&
-            (firstUnanswered >= closedAt && hasMessagesUpTo.test(lastMessage) || nowNs - closedNs >= timeoutNs);
+        if (!isShutOut())
+        {
+            return false;
+        }
+        final boolean hasAll = firstUnanswered >= closedAt && hasMessagesUpTo.test(lastMessage);
+        return hasAll || nowNs - closedNs >= timeoutNs;
     }
 
     /** Whether the client must wait before it asks for another session. */

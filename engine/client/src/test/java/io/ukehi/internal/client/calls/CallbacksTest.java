@@ -1,6 +1,5 @@
 package io.ukehi.internal.client.calls;
 
-import io.ukehi.client.ClientExceptions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,7 +36,7 @@ class CallbacksTest
     private void open(final int timeoutS, final CallbackThreads threads)
     {
         callbacks = new Callbacks(
-            reports::add, ClientExceptions.INSTANCE, freed::addAndGet, SECONDS.toNanos(timeoutS), threads);
+            reports::add, RuntimeException::new, freed::addAndGet, SECONDS.toNanos(timeoutS), threads);
         nowNs = System.nanoTime();
     }
 

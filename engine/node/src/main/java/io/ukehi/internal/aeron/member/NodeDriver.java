@@ -199,11 +199,11 @@ public final class NodeDriver implements AutoCloseable
             return EmbeddedDriver.clientContext(directoryName, threads).driverAgentInvoker(own.invoker());
         }
         final AwakeTimeout timeout = new AwakeTimeout(EXTERNAL_TIMEOUT_NS, clock);
-        for (String absence; null != (absence = NamedDirectory.absence(directoryName));)
+        for (String noDriver; null != (noDriver = NamedDirectory.whyNoDriver(directoryName));)
         {
             if (timeout.isOver())
             {
-                throw new NetworkException(absence, null);
+                throw new NetworkException(noDriver, null);
             }
             LockSupport.parkNanos(EXTERNAL_POLL_NS);
         }

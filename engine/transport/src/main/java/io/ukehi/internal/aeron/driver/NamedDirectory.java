@@ -104,7 +104,7 @@ public final class NamedDirectory
         final String name = aeron.context().aeronDirectoryName();
         if (mustBeOwn(name) && !FileOwners.isOwn(Path.of(name)))
         {
-            throw new IllegalStateException(Objects.requireNonNullElse(absence(name), name + " was replaced"));
+            throw new IllegalStateException(Objects.requireNonNullElse(whyNoDriver(name), name + " was replaced"));
         }
     }
 
@@ -118,11 +118,11 @@ public final class NamedDirectory
     /** Whether a driver has lately shown that it runs in a directory. */
     public static boolean isActive(final String name)
     {
-        return null == absence(name);
+        return null == whyNoDriver(name);
     }
 
     /** Why this process can use no driver in a directory; null if one has lately shown that it runs there. */
-    public static String absence(final String name)
+    public static String whyNoDriver(final String name)
     {
         if (isPlanted(name))
         {
