@@ -507,7 +507,7 @@ class ArchitectureTest
             packageOf("internal.settings"), packageOf("internal.assertion"), packageOf("internal.timing"),
             packageOf("internal.shm"), packageOf("node"), packageOf("client"), packageOf("internal.cli"),
             packageOf("internal.client"), packageOf("internal.aeron"))
-            .and().doNotHaveFullyQualifiedName("io.ukehi.internal.os.Platform")
+            .and().haveNameNotMatching(".*\\.os\\.(Platform|Jvm)")
             // It lists the locked files there, for all class loaders.
             .and().doNotHaveFullyQualifiedName("io.ukehi.internal.os.LockedFile")
             .and().doNotHaveFullyQualifiedName("io.ukehi.testkit.OtherJvm")

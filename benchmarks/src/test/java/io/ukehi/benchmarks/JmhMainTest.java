@@ -1,16 +1,16 @@
 package io.ukehi.benchmarks;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
+import io.ukehi.Child;
+import io.ukehi.internal.os.Jvm;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Runs JMH as a process, through the entry point of the jar. */
@@ -70,23 +70,8 @@ class JmhMainTest
     private void assertPrints(final int exitCode, final String arguments, final String... parts)
         throws IOException, InterruptedException
     {
-        final List<String> command = new ArrayList<>(flags);
-        command.add(0, Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), BenchmarkMain.class.getName()));
-        command.addAll(List.of(arguments.split(" ")));
-        final Path file = directory.resolve("output");
-        final Process process =
-            new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(file.toFile()).start();
-        try
-        {
-            assertTrue(process.waitFor(5, TimeUnit.MINUTES));
-        }
-        finally
-        {
-            process.destroy();
-        }
-        final String output = Files.readString(file);
-        assertEquals(exitCode, process.exitValue(), output);
+        final String output = Child.run(exitCode,
+            new Jvm().flags(flags.toArray(String[]::new)).program(BenchmarkMain.class, (Object[])arguments.split(" ")));
         for (final String part : parts)
         {
             assertTrue(output.contains(part), () -> "\"" + part + "\" is missing in: " + output);

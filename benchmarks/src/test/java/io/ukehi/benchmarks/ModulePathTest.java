@@ -4,7 +4,15 @@ import io.aeron.Aeron;
 import io.aeron.driver.MediaDriver;
 import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.internal.os.FreePorts;
+import io.ukehi.internal.os.Jvm;
 import io.ukehi.node.UkehiNode;
+import org.agrona.DirectBuffer;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.File;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -19,12 +27,6 @@ import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
-import org.agrona.DirectBuffer;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -137,8 +139,7 @@ class ModulePathTest
         final int[] ports = FreePorts.pick(2);
         final Path output = directory.resolve("output");
         final Process process = new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "--add-opens=java.base/jdk.internal.misc=org.agrona", "-Xmx256m",
+            Jvm.JAVA, "--add-opens=java.base/jdk.internal.misc=org.agrona", "-Xmx256m",
             "--module-path", modulePath() + File.pathSeparator + directory.resolve("stock"),
             "--module", "stock/io.ukehi.example.Main", Integer.toString(ports[0]), Integer.toString(ports[1]))
             .directory(directory.toFile()).redirectError(ProcessBuilder.Redirect.INHERIT)

@@ -10,9 +10,20 @@ import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.protocol.DataHeaderFlyweight;
+import io.ukehi.Child;
 import io.ukehi.bridge.BridgedCluster.Client;
+import io.ukehi.cli.UkehiTool;
 import io.ukehi.internal.cli.offline.ClusterRestore;
 import io.ukehi.internal.os.FreePorts;
+import io.ukehi.internal.os.Jvm;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,13 +33,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
-import org.agrona.CloseHelper;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -207,14 +211,9 @@ class ClusterImportTest
     void shouldPrintAbsolutePathsWhenTheDirectoryIsRelative() throws IOException, InterruptedException
     {
         runOld(new ScriptedService(), false);
-        final Path output = directory.resolve("printed");
-        final int code = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED", "-XX:TieredStopAtLevel=1",
-            "-cp", System.getProperty("java.class.path"), "io.ukehi.cli.UkehiTool",
-            "bridge", "import", "old/cluster", "old/archive", "--members", cluster.members)
-            .directory(directory.toFile()).redirectErrorStream(true).redirectOutput(output.toFile()).start().waitFor();
-        final String printed = Files.readString(output);
-        assertEquals(0, code, printed);
+        final String printed = Child.run(0, Jvm.brief().program(UkehiTool.class,
+            "bridge", "import", "old/cluster", "old/archive", "--members", cluster.members).directory(
+                directory.toFile()));
         assertTrue(printed.contains("member 1: " + directory.toRealPath().resolve("ukehi-data/node-1")), printed);
     }
 

@@ -1,20 +1,22 @@
 package io.ukehi.example;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.ukehi.Repository;
 import io.ukehi.internal.os.FreePorts;
+import io.ukehi.internal.os.Jvm;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** What the README shows works as it stands there. */
 @Tag("long")
@@ -50,8 +52,7 @@ class ReadmeTest
     /** The jars are not built yet when this test runs, so it uses its own class path. */
     private static String run(final String arguments, final Path directory) throws Exception
     {
-        final List<String> command = new ArrayList<>(List.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1"));
+        final List<String> command = new ArrayList<>(List.of(Jvm.JAVA, "-XX:TieredStopAtLevel=1"));
         for (final String argument : arguments.split(" "))
         {
             command.add(argument.startsWith("'engine") ? System.getProperty("java.class.path") : argument);

@@ -1,15 +1,17 @@
 package io.ukehi.node;
 
+import io.ukehi.Child;
+import io.ukehi.internal.os.Jvm;
 import io.ukehi.kv.KvStateMachine;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.logging.Level;
-import java.util.logging.Logger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
+import java.nio.file.Path;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -46,13 +48,7 @@ class ConsoleOfAProgramTest
     void shouldPrintTheElectionUnlessTheProgramHasOnlyAnErrorHandler(
         final String setUp, final boolean isPrinted, @TempDir final Path directory) throws Exception
     {
-        final Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED", "-XX:TieredStopAtLevel=1",
-            "-cp", System.getProperty("java.class.path"), Program.class.getName(), directory.toString(), setUp)
-            .redirectErrorStream(true).start();
-        final String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-
-        assertEquals(0, process.waitFor(), output);
+        final String output = Child.run(0, Jvm.brief().program(Program.class, directory, setUp));
         assertEquals(isPrinted, output.contains("leads in term 1"), output);
     }
 }

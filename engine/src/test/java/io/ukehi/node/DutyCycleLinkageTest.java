@@ -1,15 +1,16 @@
 package io.ukehi.node;
 
 import io.ukehi.Await;
-import java.io.OutputStream;
-import java.io.PrintStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
+import io.ukehi.Child;
+import io.ukehi.internal.os.Jvm;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.List;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -25,23 +26,9 @@ class DutyCycleLinkageTest
     @Test
     void shouldLinkNoMethodOfARecordOnTheDutyCycle(@TempDir final Path directory) throws Exception
     {
-        final Path output = directory.resolve("output");
-        final Process process = new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1",
-            "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED", "-Daeron.counters.buffer.length=1m",
-            "-Djava.lang.invoke.MethodHandle.TRACE_METHOD_LINKAGE=true", "-cp", System.getProperty("java.class.path"),
-            getClass().getName(), directory.toString())
-            .redirectOutput(ProcessBuilder.Redirect.DISCARD).redirectError(output.toFile()).start();
-        try
-        {
-            assertTrue(process.waitFor(120, TimeUnit.SECONDS), "the process ends");
-        }
-        finally
-        {
-            process.destroyForcibly();
-        }
-        final List<String> lines = Files.readAllLines(output);
-        assertEquals(0, process.exitValue(), lines::toString);
+        final Jvm jvm =
+            Jvm.brief("-Daeron.counters.buffer.length=1m", "-Djava.lang.invoke.MethodHandle.TRACE_METHOD_LINKAGE=true");
+        final List<String> lines = Child.run(0, jvm.program(getClass(), directory)).lines().toList();
         assertEquals(List.of(), lines.stream().filter(line -> line.startsWith(ON_DUTY)).toList());
         assertTrue(lines.stream().anyMatch(line -> line.startsWith(ELSEWHERE)), "the JVM traces what it links");
     }

@@ -3,8 +3,17 @@ package io.ukehi.node;
 import io.ukehi.client.AsyncClient;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
+import io.ukehi.internal.os.Jvm;
 import io.ukehi.raft.MemberState;
 import io.ukehi.raft.ReadConsistency;
+import org.agrona.CloseHelper;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -19,13 +28,6 @@ import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.agrona.CloseHelper;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -77,13 +79,10 @@ class DyingSendersProcessTest
     private Process startSender(final long... ids) throws IOException
     {
         final ClientContext settings = cluster.client();
-        final List<String> command = new ArrayList<>(List.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC",
-            "-cp", System.getProperty("java.class.path"), DyingSender.class.getName(), settings.aeronDirectoryName(),
-            settings.endpoints(), directory.resolve("results-" + started.size()).toString()));
-        LongStream.of(ids).forEach(id -> command.add(Long.toString(id)));
-        started.add(new ProcessBuilder(command).inheritIO().redirectOutput(ProcessBuilder.Redirect.DISCARD).start());
+        final ProcessBuilder sender = Jvm.brief("-XX:+UseSerialGC").program(DyingSender.class,
+            settings.aeronDirectoryName(), settings.endpoints(), directory.resolve("results-" + started.size()));
+        LongStream.of(ids).forEach(id -> sender.command().add(Long.toString(id)));
+        started.add(sender.inheritIO().redirectOutput(ProcessBuilder.Redirect.DISCARD).start());
         return started.getLast();
     }
 

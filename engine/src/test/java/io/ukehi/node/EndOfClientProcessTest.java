@@ -1,17 +1,18 @@
 package io.ukehi.node;
 
+import io.ukehi.Child;
 import io.ukehi.client.AsyncClient;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.os.FreePorts;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
+import io.ukehi.internal.os.Jvm;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
+import java.nio.file.Path;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -48,29 +49,16 @@ class EndOfClientProcessTest
     @CsvSource({"plain,returns", "async,returns", "plain,throws", "async,throws", "thread,throws"})
     void shouldEndOnlyIfMainThrows(final String kind, final String end, @TempDir final Path directory) throws Exception
     {
-        final Path output = directory.resolve("output");
-        final Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED", "-XX:TieredStopAtLevel=1",
-            "-cp", System.getProperty("java.class.path"), Program.class.getName(), kind, end,
-            directory.resolve("driver").toString()).redirectErrorStream(true).redirectOutput(output.toFile()).start();
-        try
+        try (Child child = new Child(Jvm.brief().program(Program.class, kind, end, directory.resolve("driver"))))
         {
-            while (process.isAlive() && !Files.readString(output).contains("main ends"))
-            {
-                Thread.sleep(20);
-            }
+            child.awaitOutput("main ends");
             if ("returns".equals(end))
             {
-                assertFalse(process.waitFor(1, TimeUnit.SECONDS), Files.readString(output));
+                assertFalse(child.endsWithin(1), child.output());
                 return;
             }
-            assertTrue(process.waitFor(30, TimeUnit.SECONDS), Files.readString(output));
-            assertEquals(1, process.exitValue());
-            assertTrue(Files.readString(output).contains("on purpose"), Files.readString(output));
-        }
-        finally
-        {
-            process.destroyForcibly().waitFor();
+            assertEquals(1, child.awaitExit(30));
+            assertTrue(child.output().contains("on purpose"), child.output());
         }
     }
 }

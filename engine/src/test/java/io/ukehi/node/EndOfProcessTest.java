@@ -1,20 +1,23 @@
 package io.ukehi.node;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
+import io.ukehi.Child;
+import io.ukehi.internal.os.Jvm;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.statemachine.StateMachine;
-import java.lang.reflect.Proxy;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** A program whose main method returns without closing its node. */
 @Tag("long")
@@ -103,29 +106,16 @@ class EndOfProcessTest
     void shouldRunAsLongAsTheNodeAndEndWhenItHasStoppedByItself(final String setUp, @TempDir final Path directory)
         throws Exception
     {
-        final Path output = directory.resolve("output");
-        final Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED", "-XX:TieredStopAtLevel=1",
-            "-cp", System.getProperty("java.class.path"), Program.class.getName(), directory.toString(), setUp)
-            .redirectErrorStream(true).redirectOutput(output.toFile()).start();
-        try
+        try (Child child = new Child(Jvm.brief().program(Program.class, directory, setUp)))
         {
-            while (process.isAlive() && !Files.readString(output).contains("main returns"))
-            {
-                Thread.sleep(20);
-            }
-            assertFalse(process.waitFor(1, TimeUnit.SECONDS), Files.readString(output));
+            child.awaitOutput("main returns");
+            assertFalse(child.endsWithin(1), child.output());
 
             Files.createFile(directory.resolve("fail"));
-
-            final boolean hasEnded = process.waitFor(15, TimeUnit.SECONDS);
-            final String said = Files.readString(output);
-            assertTrue(hasEnded && said.contains("on purpose") && said.contains("the listener is told"), said);
+            child.awaitExit(15);
+            final String said = child.output();
+            assertTrue(said.contains("on purpose") && said.contains("the listener is told"), said);
             assertFalse(said.contains("AgentTerminationException") || said.contains("NoSuchMethodError"), said);
-        }
-        finally
-        {
-            process.destroyForcibly().waitFor();
         }
     }
 }

@@ -105,7 +105,7 @@ class MembershipProcessTest
                 CounterLoad counters = new CounterLoad(nodes.client(), RATE).start())
             {
                 load = counters;
-                for (int id = 4; id <= nodes.count(); id++)
+                for (int id = 4; id <= nodes.size; id++)
                 {
                     nodes.start(id);
                 }
@@ -169,7 +169,7 @@ class MembershipProcessTest
                 while (!isStopped)
                 {
                     pause(KILL_INTERVAL_MS - DOWN_MS);
-                    final int victim = 1 + random.nextInt(cluster.count());
+                    final int victim = 1 + random.nextInt(cluster.size);
                     cluster.kill(victim);
                     kills++;
                     Thread.sleep(DOWN_MS);
@@ -196,7 +196,7 @@ class MembershipProcessTest
     {
         final List<Integer> voters = voters(admin);
         final List<Integer> others = new ArrayList<>();
-        for (int id = 1; id <= cluster.count(); id++)
+        for (int id = 1; id <= cluster.size; id++)
         {
             if (!voters.contains(id))
             {
@@ -241,7 +241,7 @@ class MembershipProcessTest
         {
             cluster = nodes;
             nodes.startFirst();
-            for (int id = 4; id <= nodes.count(); id++)
+            for (int id = 4; id <= nodes.size; id++)
             {
                 nodes.start(id);
             }

@@ -1,12 +1,20 @@
 package io.ukehi.node;
 
+import io.ukehi.Child;
 import io.ukehi.client.AsyncClient;
 import io.ukehi.client.ClientContext;
+import io.ukehi.internal.os.Jvm;
 import io.ukehi.internal.os.OwnDirectory;
 import io.ukehi.typed.Context;
 import io.ukehi.typed.Table;
 import io.ukehi.typed.TypedClient;
 import io.ukehi.typed.TypedMachine;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.File;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
@@ -19,13 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -173,24 +175,12 @@ class RedeploymentTest
     @Test
     void shouldLeaveNoThreadsDescriptorsNativeMemoryOrClassLoaders() throws Exception
     {
-        final Path output = directory.resolve("output.txt");
-        final Process server = new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC",
-            "-Xmx768m", "-Xmn512m", "-XX:MetaspaceSize=256m", "-XX:SoftRefLRUPolicyMSPerMB=0",
-            "-XX:NativeMemoryTracking=summary", "-cp", System.getProperty("java.class.path"), Server.class.getName(),
-            directory.toString(), Integer.toString(DEPLOYMENTS))
-            .redirectErrorStream(true).redirectOutput(output.toFile()).start();
-        try
+        final Jvm jvm = Jvm.brief("-XX:+UseSerialGC", "-Xmx768m", "-Xmn512m", "-XX:MetaspaceSize=256m",
+            "-XX:SoftRefLRUPolicyMSPerMB=0", "-XX:NativeMemoryTracking=summary");
+        try (Child server = new Child(jvm.program(Server.class, directory, DEPLOYMENTS)))
         {
-            final boolean hasEnded = server.waitFor(60 + 20L * DEPLOYMENTS, TimeUnit.SECONDS);
-            final List<String> lines = Files.readAllLines(output);
-            lines.stream().filter(line -> line.contains(": Use[")).forEach(System.out::println);
-            assertTrue(hasEnded && 0 == server.exitValue(), () -> String.join("\n", lines));
-        }
-        finally
-        {
-            server.destroyForcibly();
+            assertEquals(0, server.awaitExit(60 + 20L * DEPLOYMENTS), server.output());
+            server.output().lines().filter(line -> line.contains(": Use[")).forEach(System.out::println);
         }
     }
 }

@@ -1,16 +1,12 @@
 package io.ukehi.replay;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.ukehi.Await;
 import io.ukehi.example.Manual;
 import io.ukehi.example.PagePrograms;
 import io.ukehi.internal.archive.Entries;
 import io.ukehi.internal.archive.Recording;
 import io.ukehi.internal.archive.Timelines;
+import io.ukehi.internal.cli.Tool;
 import io.ukehi.internal.cli.offline.ReplayCommand;
 import io.ukehi.internal.cli.offline.RestoreCommand;
 import io.ukehi.internal.log.LogCursor;
@@ -25,15 +21,6 @@ import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.table.RefusedException;
 import io.ukehi.table.TableMachine;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.json.JSONObject;
 import org.junit.jupiter.api.BeforeAll;
@@ -46,6 +33,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Replays of what one embedded member has recorded. */
 @Tag("cluster")
@@ -332,21 +331,12 @@ class ReplayTest
     private static String print(
         final Object tool, final Path directory, final int exitCode, final String[] args, final String... more)
     {
-        final PrintStream out = System.out;
-        final ByteArrayOutputStream printed = new ByteArrayOutputStream();
-        System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
-        try
-        {
-            assertEquals(exitCode, new CommandLine(tool).setExecutionExceptionHandler((failure, command, parsed) -> 1)
-                .execute(Stream.of(new String[]{directory.resolve("archive").toString()}, args, more)
-                .flatMap(Stream::of).toArray(String[]::new)));
-        }
-        finally
-        {
-            System.setOut(out);
-        }
-
-        return printed.toString(StandardCharsets.UTF_8);
+        final Tool.Result result = Tool.capture(System.in, false, () ->
+            new CommandLine(tool).setExecutionExceptionHandler((failure, command, parsed) -> 1)
+            .execute(Stream.of(new String[]{directory.resolve("archive").toString()}, args, more)
+            .flatMap(Stream::of).toArray(String[]::new)));
+        assertEquals(exitCode, result.code());
+        return result.printed();
     }
 
     @Test

@@ -3,23 +3,24 @@ package io.ukehi.replay;
 import io.ukehi.Repository;
 import io.ukehi.cli.UkehiTool;
 import io.ukehi.internal.os.FreePorts;
+import io.ukehi.internal.os.Jvm;
+import org.json.JSONObject;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
-import org.json.JSONObject;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -122,15 +123,9 @@ class WalletHistoryProcessTest
     private List<String> java(final int exitCode, final String more, final String main, final String... args)
         throws Exception
     {
-        final List<String> command = new ArrayList<>(List.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1", "-Xmx512m",
-            "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED", "-cp", System.getProperty("java.class.path") + more,
-            main));
-        command.addAll(List.of(args));
-        final ProcessBuilder builder = new ProcessBuilder(command).directory(root.toFile())
-            .redirectOutput(root.resolve("out").toFile()).redirectError(root.resolve("err").toFile());
-        builder.environment().keySet().removeIf(name -> name.startsWith("UKEHI_"));
-        final Process process = builder.start();
+        final Process process = Jvm.brief("-Xmx512m").classPath(System.getProperty("java.class.path") + more)
+            .program(main, (Object[])args).directory(root.toFile())
+            .redirectOutput(root.resolve("out").toFile()).redirectError(root.resolve("err").toFile()).start();
         try
         {
             assertEquals(exitCode, process.waitFor(), Files.readString(root.resolve("err")));

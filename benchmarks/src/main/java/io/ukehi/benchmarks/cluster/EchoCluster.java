@@ -2,19 +2,19 @@ package io.ukehi.benchmarks.cluster;
 
 import io.ukehi.internal.cli.load.EchoClient;
 import io.ukehi.internal.cli.load.EchoListener;
+import io.ukehi.internal.cli.trial.ChildProcesses;
 import io.ukehi.internal.os.OwnDirectory;
 import io.ukehi.node.NodeContext;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.IdleStrategy;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /** A running cluster and a client of it. The members run in this process, or each in its own. */
 final class EchoCluster implements EchoClient
@@ -24,7 +24,7 @@ final class EchoCluster implements EchoClient
     private final EchoSystem system;
     private final ClusterSettings settings;
     private final List<EchoSystem.Member> members = new ArrayList<>();
-    private final List<Process> processes = new ArrayList<>();
+    private final ChildProcesses processes;
     /** Null if each member has its own driver. */
     private SharedDriver driver;
     private AgentRunner membersRunner;
@@ -36,6 +36,7 @@ final class EchoCluster implements EchoClient
     {
         this.system = system;
         this.settings = settings;
+        processes = new ChildProcesses(settings.directories().getFirst());
     }
 
     /**
@@ -66,7 +67,7 @@ final class EchoCluster implements EchoClient
             {
                 if (isProcessEach || system.needsProcesses())
                 {
-                    cluster.processes.add(cluster.start(id));
+                    cluster.processes.start(id, system.memberProcess(settings, id));
                 }
                 else
                 {
@@ -107,19 +108,6 @@ final class EchoCluster implements EchoClient
         }
     }
 
-    private Process start(final int memberId) throws IOException
-    {
-        return system.memberProcess(settings, memberId)
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(outputOf(memberId).toFile()))
-            .start();
-    }
-
-    private Path outputOf(final int memberId)
-    {
-        return settings.directories().getFirst().resolve("member-" + memberId + ".out");
-    }
-
     private void startMembersThread()
     {
         membersRunner = new AgentRunner(settings.newIdleStrategy(), Throwable::printStackTrace, null, new Agent()
@@ -139,21 +127,14 @@ final class EchoCluster implements EchoClient
         AgentRunner.startOnThread(membersRunner);
     }
 
-    private void awaitLeader() throws IOException
+    private void awaitLeader()
     {
         final long deadlineNs = System.nanoTime() + CONNECT_TIMEOUT_NS;
         while (client.leaderId() < 0)
         {
             poll(EchoListener.NONE);
             Thread.yield();
-            for (int i = 0; i < processes.size(); i++)
-            {
-                if (!processes.get(i).isAlive())
-                {
-                    throw new IllegalStateException(
-                        "member " + (i + 1) + " has ended:\n" + Files.readString(outputOf(i + 1)));
-                }
-            }
+            processes.checkRunning();
             if (System.nanoTime() - deadlineNs > 0)
             {
                 throw new IllegalStateException(system.title() + " has no leader");
@@ -223,7 +204,7 @@ final class EchoCluster implements EchoClient
     /** The members' own processes; none if they run in this one. */
     List<ProcessHandle> processes()
     {
-        return processes.stream().map(Process::toHandle).toList();
+        return processes.handles();
     }
 
     /** Leaves the members alone. Nothing may be offered or polled afterwards. */
@@ -234,9 +215,9 @@ final class EchoCluster implements EchoClient
     }
 
     /** SIGKILL to the process of a member. */
-    void kill(final int memberId) throws InterruptedException
+    void kill(final int memberId)
     {
-        processes.get(memberId - 1).destroyForcibly().waitFor();
+        processes.kill(memberId);
     }
 
     @Override
@@ -248,10 +229,7 @@ final class EchoCluster implements EchoClient
         }
         CloseHelper.quietCloseAll(client, membersRunner);
         CloseHelper.quietCloseAll(members);
-        for (final Process process : processes)
-        {
-            process.destroyForcibly().onExit().join();
-        }
+        processes.killAll();
         CloseHelper.quietClose(driver);
         for (int id = 0; id <= settings.nodes(); id++)
         {

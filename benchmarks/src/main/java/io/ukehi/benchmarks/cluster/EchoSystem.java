@@ -1,12 +1,10 @@
 package io.ukehi.benchmarks.cluster;
 
 import io.ukehi.internal.cli.load.EchoClient;
+import io.ukehi.internal.os.Jvm;
 import io.ukehi.log.Durability;
+
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
  * A replicated echo service: members, each in this process or one of its own, and a client. Every system is asked to
@@ -84,18 +82,13 @@ interface EchoSystem
     /** A member in a process of its own, with the JVM flags of this one. */
     default ProcessBuilder memberProcess(final ClusterSettings settings, final int memberId) throws IOException
     {
-        final List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
         // The heap is for a whole cluster. A member touches only what it needs of it.
-        command.add("-XX:-AlwaysPreTouch");
-        command.add("-cp");
-        command.add(System.getProperty("java.class.path"));
-        command.add(MemberMain.class.getName());
-        command.add(title());
-        command.add(Integer.toString(memberId));
-        command.addAll(settings.toArguments());
-        return new ProcessBuilder(command);
+        final ProcessBuilder builder =
+            Jvm.likeThis().flags("-XX:-AlwaysPreTouch").program(MemberMain.class, title(), memberId);
+        builder.command().addAll(settings.toArguments());
+        // It gets the settings of this process, as a member in this process does.
+        builder.environment().putAll(System.getenv());
+        return builder;
     }
 
     /** Opens a client; it may have to be polled for a while until it knows a leader. */

@@ -1,11 +1,11 @@
 package io.ukehi.benchmarks.cluster;
 
+import io.ukehi.internal.os.Jvm;
+
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -42,12 +42,10 @@ final class LossyNetwork
     {
         // Fails with the reason, if the machine lacks anything.
         run("unshare", "--map-root-user", "--net", "nft", "add table inet test");
-        final List<String> command = new ArrayList<>(List.of("unshare", "--map-root-user", "--net",
-            Path.of(System.getProperty("java.home"), "bin", "java").toString()));
-        command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-        command.addAll(List.of("-D" + PARENT_PROP_NAME + "=" + Files.readSymbolicLink(OWN_NAMESPACE),
-            "-cp", System.getProperty("java.class.path"), ClusterBenchmark.class.getName()));
-        command.addAll(arguments);
+        final ProcessBuilder benchmark = Jvm.likeThis()
+            .flags("-D" + PARENT_PROP_NAME + "=" + Files.readSymbolicLink(OWN_NAMESPACE))
+            .program(ClusterBenchmark.class, arguments.toArray());
+        final List<String> command = Jvm.through(List.of("unshare", "--map-root-user", "--net"), benchmark).command();
         final Process process = builder(command).inheritIO().start();
         Runtime.getRuntime().addShutdownHook(new Thread(process::destroy));
         return process.onExit().join().exitValue();

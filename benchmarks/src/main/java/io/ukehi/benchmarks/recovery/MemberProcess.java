@@ -1,10 +1,13 @@
 package io.ukehi.benchmarks.recovery;
 
 import io.aeron.CommonContext;
-import io.ukehi.internal.http.StatusRequest;
 import io.ukehi.benchmarks.Launcher;
+import io.ukehi.internal.cli.trial.ChildProcesses;
+import io.ukehi.internal.http.StatusRequest;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.internal.os.OwnDirectory;
+import org.json.JSONObject;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,39 +15,36 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.json.JSONObject;
 
 /** A member that a launcher runs as {@code ukehi node}. It is seen only from outside, so it may be of any release. */
 final class MemberProcess implements AutoCloseable
 {
     private static final String HOST = "localhost";
     private static final long REQUEST_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
-    private static final int LINES_TOLD = 8;
 
     final int id;
     final Path data;
 
     private final Path settings;
-    private final Path output;
+    private final ChildProcesses processes;
     private final int peerPort = FreePorts.pick();
     private final int clientPort = FreePorts.pick();
     private final String aeronDirectory = CommonContext.generateRandomDirName();
     private final ProcessBuilder builder;
     private Process process;
-    private boolean isExpectedToRun;
     private MemberFiles files;
     private Usage usage = Usage.NONE;
 
-    MemberProcess(final int id, final Path launcher, final Path directory, final RecoveryOptions options)
+    MemberProcess(
+        final int id, final Path launcher, final Path directory, final RecoveryOptions options,
+        final ChildProcesses processes)
     {
         this.id = id;
+        this.processes = processes;
         data = directory.resolve("node-" + id);
         settings = directory.resolve("node-" + id + ".properties");
-        output = directory.resolve("node-" + id + ".out");
         files = MemberFiles.of(data);
-        builder = new Launcher(launcher).node("--config", settings.toString())
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
+        builder = new Launcher(launcher).node("--config", settings.toString());
         final Map<String, String> environment = builder.environment();
         environment.put("UKEHI_DATA_DIR", data.toString());
         environment.put("UKEHI_JAVA_OPTS",
@@ -72,14 +72,13 @@ final class MemberProcess implements AutoCloseable
     {
         // A node would wait for the heartbeat of a killed driver here, which it does not do with the default settings.
         OwnDirectory.delete(Path.of(aeronDirectory));
-        process = builder.start();
-        isExpectedToRun = true;
+        process = processes.start(id, builder);
     }
 
     /** Sends SIGKILL or SIGTERM. */
     void signal(final boolean isKill)
     {
-        isExpectedToRun = false;
+        processes.release(id);
         if (isKill)
         {
             process.destroyForcibly();
@@ -99,17 +98,6 @@ final class MemberProcess implements AutoCloseable
     boolean isAlive()
     {
         return null != process && process.isAlive();
-    }
-
-    /** Throws if the process has ended by itself, with what it printed last. */
-    void checkRunning()
-    {
-        if (isExpectedToRun && !isAlive())
-        {
-            final List<String> lines = linesOf(output);
-            throw new IllegalStateException("member " + id + " has exited with code " + process.exitValue() + ": " +
-                String.join("\n  ", lines.subList(Math.max(0, lines.size() - LINES_TOLD), lines.size())));
-        }
     }
 
     /** Empty if the member does not answer. */
@@ -189,6 +177,6 @@ final class MemberProcess implements AutoCloseable
             signal(true);
             process.onExit().join();
         }
-        Stream.of(Path.of(aeronDirectory), data, settings, output).forEach(OwnDirectory::delete);
+        Stream.of(Path.of(aeronDirectory), data, settings, processes.outputFile(id)).forEach(OwnDirectory::delete);
     }
 }

@@ -5,7 +5,11 @@ import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.cli.common.StopSignal;
 import io.ukehi.internal.cli.load.LoadClient;
+import io.ukehi.internal.cli.trial.ChildProcesses;
 import io.ukehi.raft.AdminOutcome;
+import org.agrona.CloseHelper;
+import org.agrona.collections.MutableLong;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,8 +22,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.agrona.CloseHelper;
-import org.agrona.collections.MutableLong;
 
 /**
  * Three members of one launcher, and their load. Each wait samples the members, and throws if one has exited, the load
@@ -40,6 +42,7 @@ final class StoreCluster implements AutoCloseable
     private final Path launcher;
     private final Path directory;
     private final StopSignal signal;
+    private final ChildProcesses processes;
     private String endpoints;
     private int lastId;
     /** The present or last run. */
@@ -52,6 +55,7 @@ final class StoreCluster implements AutoCloseable
         this.launcher = launcher;
         this.directory = directory;
         this.signal = signal;
+        processes = new ChildProcesses(directory);
     }
 
     void start() throws IOException
@@ -71,7 +75,7 @@ final class StoreCluster implements AutoCloseable
 
     MemberProcess newMember()
     {
-        members.add(new MemberProcess(++lastId, launcher, directory, options));
+        members.add(new MemberProcess(++lastId, launcher, directory, options, processes));
         return members.getLast();
     }
 
@@ -255,7 +259,7 @@ final class StoreCluster implements AutoCloseable
         {
             throw new CancellationException("stopped by a signal");
         }
-        members.forEach(MemberProcess::checkRunning);
+        processes.checkRunning();
         if (null != puts)
         {
             puts.checkFailure();

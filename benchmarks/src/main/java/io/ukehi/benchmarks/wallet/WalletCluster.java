@@ -1,15 +1,20 @@
 package io.ukehi.benchmarks.wallet;
 
+import io.aeron.CommonContext;
 import io.ukehi.benchmarks.OtherRelease;
-import io.ukehi.internal.os.FreePorts;
+import io.ukehi.internal.cli.trial.TrialCluster;
+import io.ukehi.internal.os.Jvm;
+import io.ukehi.log.Durability;
+import org.agrona.CloseHelper;
+
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -28,61 +33,40 @@ final class WalletCluster implements AutoCloseable
 
     private final Path directory;
     private final String classPath;
-    private final List<String> flags;
-    private final List<Process> processes = new ArrayList<>();
+    private final String[] flags;
+    private final TrialCluster members;
+    private Process client;
 
     /** @param engine the jar of a release; null for the engine in the benchmarks' jar. */
     WalletCluster(final Path engine, final Path directory, final List<String> flags) throws IOException
     {
-        this.directory = directory;
-        this.flags = flags;
+        this.directory = Files.createDirectories(directory);
+        this.flags = flags.toArray(String[]::new);
         classPath =
             OtherRelease.classPath(engine).stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
+        members = new TrialCluster(SIZE, directory, CommonContext.generateRandomDirName(), Durability.BATCH, null);
     }
 
     /** Returns when the accounts are open. */
     void start(final int accounts) throws IOException
     {
-        Files.createDirectories(directory);
-        final int[] ports = FreePorts.pick(2 * SIZE);
-        final String members = IntStream.range(0, SIZE)
-            .mapToObj(i -> i + 1 + "=localhost:" + ports[2 * i] + ":" + ports[2 * i + 1])
-            .collect(Collectors.joining(","));
+        final Jvm jvm = Jvm.with(Jvm.FAST_SOCKETS, "-XX:+UseG1GC", "-Xmx1g").flags(flags).classPath(classPath);
         for (int id = 1; id <= SIZE; id++)
         {
-            start(WalletMember.class, Integer.toString(id), members, directory.resolve("node-" + id).toString());
+            members.start(id, jvm.program(WalletMember.class, id, members.members(SIZE), members.data(id)));
         }
-        start(WalletLoad.class, members.replaceAll(":\\d+(:\\d+)", "$1"), Integer.toString(accounts));
+        client = jvm.program(WalletLoad.class, members.endpoints(), accounts)
+            .redirectError(directory.resolve("client.out").toFile()).start();
         readLine();
-    }
-
-    private void start(final Class<?> main, final String... arguments) throws IOException
-    {
-        final ProcessBuilder builder = new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED", "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
-            "-XX:+UseG1GC", "-Xmx1g", "-cp", classPath);
-        builder.command().addAll(flags);
-        builder.command().add(main.getName());
-        builder.command().addAll(List.of(arguments));
-        builder.environment().keySet().removeIf(name -> name.startsWith("UKEHI_"));
-        final File errors = errorsOf(processes.size()).toFile();
-        processes.add((WalletLoad.class == main ?
-            builder.redirectError(errors) : builder.redirectErrorStream(true).redirectOutput(errors)).start());
-    }
-
-    private Path errorsOf(final int process)
-    {
-        return directory.resolve("errors-" + process);
     }
 
     Turn measure(final int inFlight, final Duration duration, final boolean isNamed) throws IOException
     {
         final long cpuBeforeNs = cpuNs();
         final long startNs = System.nanoTime();
-        processes.getLast().getOutputStream().write(
+        client.getOutputStream().write(
             (inFlight + " " + duration.toMillis() + " " + isNamed + "\n").getBytes(StandardCharsets.US_ASCII));
-        processes.getLast().getOutputStream().flush();
+        client.getOutputStream().flush();
         final double[] figures = Stream.of(readLine().split(" ")).mapToDouble(Double::parseDouble).toArray();
         final double count = figures[0] * (System.nanoTime() - startNs) / 1e9;
         return new Turn(figures[0], figures[1], figures[2], (cpuNs() - cpuBeforeNs) / 1e3 / count);
@@ -90,8 +74,8 @@ final class WalletCluster implements AutoCloseable
 
     private long cpuNs()
     {
-        return processes.stream().mapToLong(
-            process -> process.info().totalCpuDuration().orElse(Duration.ZERO).toNanos()).sum();
+        return Stream.concat(members.handles().stream(), Stream.of(client.toHandle()))
+            .mapToLong(process -> process.info().totalCpuDuration().orElse(Duration.ZERO).toNanos()).sum();
     }
 
     /**
@@ -100,29 +84,27 @@ final class WalletCluster implements AutoCloseable
      */
     private String readLine() throws IOException
     {
-        final String line = processes.getLast().inputReader(StandardCharsets.US_ASCII).lines()
+        final String line = client.inputReader(StandardCharsets.US_ASCII).lines()
             .filter(text -> text.startsWith(WalletLoad.ANSWER)).findFirst().orElse(null);
-        for (int i = 0; i < processes.size(); i++)
+        members.checkRunning();
+        if (null == line)
         {
-            if (!processes.get(i).isAlive() || null == line && SIZE == i)
-            {
-                throw new IllegalStateException((SIZE == i ? "the client" : "member " + (i + 1)) + " has ended:\n" +
-                    Files.readString(errorsOf(i)));
-            }
+            throw new IllegalStateException(
+                "the client has ended:\n" + Files.readString(directory.resolve("client.out")));
         }
         return line.substring(WalletLoad.ANSWER.length());
     }
 
+    /** Each process ends with its standard input, and then removes its files in shared memory. */
     @Override
-    public void close() throws IOException
+    public void close()
     {
-        for (final Process process : processes.reversed())
-        {
-            process.getOutputStream().close();
-            if (null == process.onExit().completeOnTimeout(null, EXIT_S, TimeUnit.SECONDS).join())
+        Stream.concat(Stream.of(client), IntStream.rangeClosed(1, SIZE).mapToObj(members::process))
+            .filter(Objects::nonNull).forEach(process ->
             {
-                process.destroyForcibly().onExit().join();
-            }
-        }
+                CloseHelper.quietClose(process.getOutputStream());
+                process.onExit().completeOnTimeout(process, EXIT_S, TimeUnit.SECONDS).join().destroyForcibly();
+            });
+        members.close();
     }
 }

@@ -1,13 +1,14 @@
 package io.ukehi.fencing;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import io.ukehi.Child;
+import io.ukehi.internal.os.Jvm;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.concurrent.TimeUnit;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** A second process that tries to lock a file: within one process nobody can tell whether a lock is still there. */
 public final class OtherProcess
@@ -21,23 +22,12 @@ public final class OtherProcess
     /** Whether another process gets the lock of a file. */
     public static boolean canLock(final Path file) throws IOException, InterruptedException
     {
-        final Process process = new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1",
-            "-cp", System.getProperty("java.class.path"), OtherProcess.class.getName(), file.toString())
-            .inheritIO().start();
-        try
+        try (Child child = new Child(Jvm.brief().program(OtherProcess.class, file)))
         {
-            assertTrue(process.waitFor(60, TimeUnit.SECONDS), "the process ends");
+            final int code = child.awaitExit(60);
+            assertTrue(0 == code || REFUSED == code, child.output());
+            return 0 == code;
         }
-        finally
-        {
-            process.destroyForcibly();
-        }
-        if (REFUSED != process.exitValue())
-        {
-            assertEquals(0, process.exitValue());
-        }
-        return 0 == process.exitValue();
     }
 
     public static void main(final String[] args) throws IOException

@@ -1,23 +1,12 @@
 package io.ukehi.client;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.aeron.CommonContext;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
+import io.ukehi.internal.os.Jvm;
 import io.ukehi.raft.ReadConsistency;
-import java.io.File;
-import java.io.IOException;
-import java.lang.management.ManagementFactory;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -26,6 +15,17 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+
+import java.io.File;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The media driver that a client shares with others ends, and another one is started in its place. */
 @Timeout(60)
@@ -68,14 +68,8 @@ class DriverRestartTest
 
     private Process startDriver() throws IOException
     {
-        final List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-            .filter(argument -> argument.startsWith("--add-opens")).forEach(command::add);
-        command.addAll(List.of(
-            "-Daeron.dir=" + directory, "-Daeron.threading.mode=SHARED", "-Daeron.dir.delete.on.start=true",
-            "-cp", System.getProperty("java.class.path"), MediaDriver.class.getName()));
-        return new ProcessBuilder(command).inheritIO().start();
+        return Jvm.with(Jvm.FAST_SOCKETS, "-Daeron.dir=" + directory, "-Daeron.threading.mode=SHARED",
+            "-Daeron.dir.delete.on.start=true").program(MediaDriver.class).inheritIO().start();
     }
 
     private ClientContext context()

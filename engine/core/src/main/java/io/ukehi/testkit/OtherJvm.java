@@ -1,7 +1,9 @@
 package io.ukehi.testkit;
 
+import io.ukehi.internal.os.Jvm;
 import io.ukehi.internal.os.OwnDirectory;
 import io.ukehi.statemachine.StateMachine;
+
 import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
@@ -70,7 +72,7 @@ final class OtherJvm
         final Path options = Files.writeString(directory.resolve("options"),
             "-cp \"" + classPathOf(type).replace("\\", "\\\\").replace("\"", "\\\"") + "\"", charset);
         final List<String> command = new ArrayList<>(List.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(), "@" + options,
+            Jvm.JAVA, "@" + options,
             "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED", "-XX:TieredStopAtLevel=1"));
         // Without this option the JVM refuses classes that use preview features. It changes nothing for others.
         command.add("--enable-preview");

@@ -1,30 +1,30 @@
 package io.ukehi.node;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.ukehi.Await;
+import io.ukehi.Child;
+import io.ukehi.internal.os.Jvm;
 import io.ukehi.node.Embedder.Act;
 import io.ukehi.node.Embedder.Place;
 import io.ukehi.raft.MemberState;
 import io.ukehi.statemachine.StateMachineException;
-import java.lang.management.ManagementFactory;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** All that a program can do to the member in it, from every callback and from elsewhere, on every kind of thread. */
 @Tag("cluster")
@@ -115,39 +115,13 @@ class EmbedderTest
 
     private void assertEnds(final Place place, final boolean isInvoked) throws Exception
     {
-        final List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-            .filter(argument -> argument.startsWith("--add-opens")).forEach(command::add);
-        command.addAll(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC",
-            "-cp", System.getProperty("java.class.path"), Embedder.class.getName(),
-            place.name(), Boolean.toString(isInvoked), directory.toString()));
-        final Path output = directory.resolve("output");
-        final Process process =
-            new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile()).start();
-        try
+        final Jvm jvm = Jvm.brief(Jvm.FAST_SOCKETS, "-Xmx256m", "-XX:+UseSerialGC");
+        try (Child child = new Child(jvm.program(Embedder.class, place, isInvoked, directory)))
         {
-            assertTrue(process.waitFor(30, TimeUnit.SECONDS), () -> "it hangs: " + read(output));
-            assertEquals(Embedder.EXIT_CODE, process.exitValue(), () -> read(output));
+            assertEquals(Embedder.EXIT_CODE, child.awaitExit(30), child.output());
             // A program that exits within the launch has no node to close.
             assertTrue(place.isInLaunch() || !Files.exists(Embedder.aeronDirectory(directory)),
                 "it leaves no files in shared memory");
-        }
-        finally
-        {
-            process.destroyForcibly();
-        }
-    }
-
-    private static String read(final Path output)
-    {
-        try
-        {
-            return Files.readString(output);
-        }
-        catch (final java.io.IOException ex)
-        {
-            return ex.toString();
         }
     }
 }

@@ -29,8 +29,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -129,21 +127,9 @@ class BackupCommandTest
 
     private int run(final String... args)
     {
-        final PrintStream out = System.out;
-        final PrintStream err = System.err;
-        final ByteArrayOutputStream output = new ByteArrayOutputStream();
-        System.setOut(new PrintStream(output, true, UTF_8));
-        System.setErr(System.out);
-        try
-        {
-            return RootCommand.run(args);
-        }
-        finally
-        {
-            System.setOut(out);
-            System.setErr(err);
-            printed = output.toString(UTF_8);
-        }
+        final Tool.Result result = Tool.type("", args);
+        printed = result.printed();
+        return result.code();
     }
 
     private static UkehiClient connect(final String endpoints)

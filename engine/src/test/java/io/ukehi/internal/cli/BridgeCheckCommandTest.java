@@ -1,16 +1,8 @@
 package io.ukehi.internal.cli;
 
+import io.ukehi.cli.UkehiTool;
 import io.ukehi.internal.os.FreePorts;
-import java.io.IOException;
-import java.net.DatagramSocket;
-import java.net.InetAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
+import io.ukehi.internal.os.Jvm;
 import org.json.JSONArray;
 import org.json.JSONObject;
 import org.junit.jupiter.api.Tag;
@@ -19,6 +11,16 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -39,26 +41,16 @@ class BridgeCheckCommandTest
 
     private final String ingress = "0=localhost:" + FreePorts.pick(1)[0];
 
-    private static List<String> java(final String... args)
-    {
-        final List<String> command = new ArrayList<>(List.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1",
-            "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED", "-cp", System.getProperty("java.class.path")));
-        command.addAll(List.of(args));
-        return command;
-    }
-
     /** Runs a check in a process, which must fail, print one object, and leave no files. */
     private JSONObject failedCheck(final String service, final List<String> client)
         throws IOException, InterruptedException
     {
         final Path temporary = Files.createDirectory(directory.resolve("tmp"));
-        final List<String> command = java("-Djava.io.tmpdir=" + temporary, "-Dukehi.joining=true",
-            "io.ukehi.cli.UkehiTool", "bridge", "check",
+        final ProcessBuilder builder = Jvm.brief("-Djava.io.tmpdir=" + temporary, "-Dukehi.joining=true").program(
+            UkehiTool.class, "bridge", "check",
             "--output", "json", "--service", FIXTURES + service, "--ingress", ingress, "--phase", "1", "--");
-        command.addAll(client);
-        final ProcessBuilder builder = new ProcessBuilder(command).redirectOutput(directory.resolve("out").toFile())
-            .redirectError(directory.resolve("err").toFile());
+        builder.command().addAll(client);
+        builder.redirectOutput(directory.resolve("out").toFile()).redirectError(directory.resolve("err").toFile());
         builder.environment().putAll(MACHINE_SETTINGS);
         final Process process = builder.start();
         try
@@ -96,7 +88,8 @@ class BridgeCheckCommandTest
     @Test
     void shouldRunAnUnchangedClientThroughAllPhasesAndFindItsAdminRequest() throws Exception
     {
-        final JSONObject report = failedCheck("Tally", java(FIXTURES + "TallyClient", ingress, directory.toString()));
+        final JSONObject report =
+            failedCheck("Tally", Jvm.brief().program(FIXTURES + "TallyClient", ingress, directory).command());
         final List<String> problems = texts(report, "problem");
         assertEquals(1, problems.size(), report::toString);
         assertTrue(problems.getFirst().startsWith("unsupported: the client sends an admin request"), report::toString);

@@ -1,9 +1,5 @@
 package io.ukehi.internal.cli;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.aeron.CommonContext;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
@@ -14,14 +10,6 @@ import io.ukehi.internal.cli.trial.DemoLoad;
 import io.ukehi.internal.cli.trial.DemoVerifier;
 import io.ukehi.internal.cli.trial.TrialCluster;
 import io.ukehi.log.Durability;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,6 +17,16 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Members as processes of their own, SIGKILL and SIGTERM. */
 @Tag("process")
@@ -44,21 +42,8 @@ class ClusterProcessTest
     @Test
     void shouldLoseNothingWhenTheLeaderIsKilledUnderLoad()
     {
-        final ByteArrayOutputStream output = new ByteArrayOutputStream();
-        final PrintStream console = System.out;
-        final int exitCode;
-        System.setOut(new PrintStream(output, true, StandardCharsets.UTF_8));
-        try
-        {
-            exitCode = RootCommand.run(
-                "demo", "--duration", "4", "--rate", "1000", "--directory", directory.resolve("demo").toString());
-        }
-        finally
-        {
-            System.setOut(console);
-        }
-        final String text = output.toString(StandardCharsets.UTF_8);
-        assertEquals(0, exitCode, text);
+        final String text = Tool.run(
+            0, "demo", "--duration", "4", "--rate", "1000", "--directory", directory.resolve("demo").toString());
         assertTrue(text.contains("SIGKILL to member"), text);
         for (final String phase : List.of("one in flight", "a second, steady", "a second, from the kill on"))
         {
@@ -71,23 +56,10 @@ class ClusterProcessTest
     @Test
     void shouldSeeOneStoreWhileMembersAreKilledPausedAndCutOff() throws Exception
     {
-        final ByteArrayOutputStream output = new ByteArrayOutputStream();
-        final PrintStream console = System.out;
         final Path history = directory.resolve("history.json");
-        final int exitCode;
-        System.setOut(new PrintStream(output, true, StandardCharsets.UTF_8));
-        try
-        {
-            exitCode = RootCommand.run(
-                "chaos", "--duration", "10s", "--directory", directory.resolve("chaos").toString(),
-                "--history", history.toString());
-        }
-        finally
-        {
-            System.setOut(console);
-        }
-        final String text = output.toString(StandardCharsets.UTF_8);
-        assertEquals(0, exitCode, text);
+        final String text =
+            Tool.run(0, "chaos", "--duration", "10s", "--directory", directory.resolve("chaos").toString(),
+            "--history", history.toString());
         assertTrue(text.contains("the history is linearizable"), text);
         assertTrue(Files.readAllLines(history).size() > 50, text);
     }
@@ -96,7 +68,7 @@ class ClusterProcessTest
     @Test
     void shouldEndOnceItHasClosedWhenItIsAskedTo() throws Exception
     {
-        try (MemberProcesses members = new MemberProcesses(directory).startAll())
+        try (MemberProcesses members = new MemberProcesses(directory, 1, ""))
         {
             try (UkehiClient client = members.connect())
             {

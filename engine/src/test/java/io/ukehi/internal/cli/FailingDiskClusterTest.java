@@ -41,7 +41,7 @@ class FailingDiskClusterTest
     void shouldEndWhereACallFailsAndComeBackWhileTheOthersGoOn() throws Exception
     {
         assumeTrue(mayTrace(), "strace is not installed, or may not attach to a process");
-        try (MemberProcesses members = new MemberProcesses(directory).startAll();
+        try (MemberProcesses members = new MemberProcesses(directory, 1, "");
             UkehiClient client = members.connect())
         {
             final KvClient store = new KvClient(client);
@@ -133,7 +133,7 @@ class FailingDiskClusterTest
     @Test
     void shouldDoWithADamagedLogAsItsPolicySays() throws Exception
     {
-        try (MemberProcesses members = new MemberProcesses(directory).startAll();
+        try (MemberProcesses members = new MemberProcesses(directory, 1, "");
             UkehiClient client = members.connect())
         {
             final KvClient store = new KvClient(client);

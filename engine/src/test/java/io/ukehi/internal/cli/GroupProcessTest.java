@@ -35,7 +35,7 @@ class GroupProcessTest
     @Test
     void shouldLoseNothingInAnyGroupWhenLeadersAreKilled() throws Exception
     {
-        try (MemberProcesses members = new MemberProcesses(directory).groups(GROUPS).startAll();
+        try (MemberProcesses members = new MemberProcesses(directory, GROUPS, "");
             GroupClients clients = members.connectToGroups())
         {
             final KeyRouter<KvClient> stores = clients.router(KvClient::new);

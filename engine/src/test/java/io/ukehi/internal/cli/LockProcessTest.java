@@ -1,25 +1,14 @@
 package io.ukehi.internal.cli;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.ukehi.cli.UkehiTool;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.os.FreePorts;
+import io.ukehi.internal.os.Jvm;
 import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;
-import java.io.IOException;
-import java.lang.management.ManagementFactory;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -28,6 +17,16 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** {@code ukehi lock} as a process that somebody ends: what it runs, and has started itself, does not outlive it. */
 @Tag("process")
@@ -55,15 +54,10 @@ class LockProcessTest
             .dataDirectoryName(directory.resolve("node").toString())
             .stateMachine(new KvStateMachine()));
         // A shell that does not replace itself by what it runs.
-        final List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-            .filter(argument -> argument.startsWith("--add-opens")).forEach(command::add);
-        command.addAll(List.of("-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"),
-            UkehiTool.class.getName(), "lock", "-e", endpoints, "--timeout", "60", "--lease", "60", "venue", "--",
-            "sh", "-c", "sleep 600 & echo $! > " + pidFile() + "; wait; echo ended"));
-        process = new ProcessBuilder(command).redirectErrorStream(true)
-            .redirectOutput(directory.resolve("output").toFile()).start();
+        process = Jvm.brief(Jvm.FAST_SOCKETS).program(
+            UkehiTool.class, "lock", "-e", endpoints, "--timeout", "60", "--lease", "60", "venue", "--",
+            "sh", "-c", "sleep 600 & echo $! > " + pidFile() + "; wait; echo ended")
+            .redirectErrorStream(true).redirectOutput(directory.resolve("output").toFile()).start();
         await(() -> Files.exists(pidFile()) && pidFile().toFile().length() > 1);
     }
 

@@ -1,23 +1,21 @@
 package io.ukehi.internal.cli;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;
 import io.ukehi.raft.MemberState;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** {@code ukehi members} and its subcommands, of a cluster of one that becomes one of two and of one again. */
 @Tag("aeron")
@@ -53,21 +51,9 @@ class MembersCommandTest
     {
         final List<String> args = new ArrayList<>(List.of(words));
         args.addAll(List.of("-e", endpoints, "--timeout", "20"));
-        final PrintStream console = System.out;
-        final PrintStream errors = System.err;
-        final ByteArrayOutputStream output = new ByteArrayOutputStream();
-        System.setOut(new PrintStream(output, true, StandardCharsets.UTF_8));
-        System.setErr(System.out);
-        try
-        {
-            return RootCommand.run(args.toArray(new String[0]));
-        }
-        finally
-        {
-            System.setOut(console);
-            System.setErr(errors);
-            printed = output.toString(StandardCharsets.UTF_8);
-        }
+        final Tool.Result result = Tool.type("", args.toArray(new String[0]));
+        printed = result.printed();
+        return result.code();
     }
 
     @Test

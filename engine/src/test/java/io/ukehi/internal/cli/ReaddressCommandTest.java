@@ -1,29 +1,25 @@
 package io.ukehi.internal.cli;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.ukehi.internal.inspect.WalReader;
 import io.ukehi.internal.log.AddressFile;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.InputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.StringJoiner;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.StringJoiner;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** {@code ukehi members readdress}, of a cluster of three that comes back with other ports. */
 @Tag("aeron")
@@ -72,24 +68,9 @@ class ReaddressCommandTest
 
     private int run(final String typed, final String... args)
     {
-        final InputStream keyboard = System.in;
-        final PrintStream out = System.out;
-        final PrintStream err = System.err;
-        final ByteArrayOutputStream output = new ByteArrayOutputStream();
-        System.setIn(new ByteArrayInputStream(typed.getBytes(StandardCharsets.US_ASCII)));
-        System.setOut(new PrintStream(output, true, StandardCharsets.UTF_8));
-        System.setErr(System.out);
-        try
-        {
-            return RootCommand.run(args);
-        }
-        finally
-        {
-            System.setIn(keyboard);
-            System.setOut(out);
-            System.setErr(err);
-            printed = output.toString(StandardCharsets.UTF_8);
-        }
+        final Tool.Result result = Tool.type(typed, args);
+        printed = result.printed();
+        return result.code();
     }
 
     private boolean hasAddresses(final int id)

@@ -200,8 +200,8 @@ class ReadersProcessTest
     void shouldDeliverEachChangeOnceAndInOrder() throws Exception
     {
         final ExecutorService threads = Executors.newCachedThreadPool();
-        try (MemberProcesses all = new MemberProcesses(directory).setting("ukehi.snapshot.tail.entries", 2 * LEAD);
-            UkehiClient client = all.startAll().connect())
+        try (MemberProcesses all = new MemberProcesses(directory, 1, "ukehi.snapshot.tail.entries=" + 2 * LEAD);
+            UkehiClient client = all.connect())
         {
             members = all;
             final KvWatch first = new KvClient(client).watchPrefix("", 0, null);

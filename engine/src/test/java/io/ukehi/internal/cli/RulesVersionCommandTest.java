@@ -1,25 +1,23 @@
 package io.ukehi.internal.cli;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.ukehi.internal.http.StatusRequest;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiGroups;
 import io.ukehi.statemachine.ForwardingStateMachine;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** {@code ukehi rules-version} and what operators see of it, on one member with two groups. */
 @Tag("aeron")
@@ -56,21 +54,9 @@ class RulesVersionCommandTest
     {
         final List<String> args = new ArrayList<>(List.of(words));
         args.addAll(List.of("-e", "1=localhost:" + ports[1], "--timeout", "20"));
-        final PrintStream console = System.out;
-        final PrintStream errors = System.err;
-        final ByteArrayOutputStream output = new ByteArrayOutputStream();
-        System.setOut(new PrintStream(output, true, StandardCharsets.UTF_8));
-        System.setErr(System.out);
-        try
-        {
-            return RootCommand.run(args.toArray(new String[0]));
-        }
-        finally
-        {
-            System.setOut(console);
-            System.setErr(errors);
-            printed = output.toString(StandardCharsets.UTF_8);
-        }
+        final Tool.Result result = Tool.type("", args.toArray(new String[0]));
+        printed = result.printed();
+        return result.code();
     }
 
     private void expect(final int exitCode, final String part, final String command)

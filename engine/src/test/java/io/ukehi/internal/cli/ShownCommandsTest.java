@@ -7,11 +7,16 @@ import io.ukehi.internal.os.FreePorts;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;
-import java.io.ByteArrayInputStream;
+import org.agrona.CloseHelper;
+import org.agrona.IoUtil;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,13 +30,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.agrona.CloseHelper;
-import org.agrona.IoUtil;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -224,22 +222,9 @@ class ShownCommandsTest
         // The answer to each question that a command may ask, or the content of a file.
         final String typed = command.startsWith("members") ? "yes\n" :
             command.startsWith("import") ? "{\"key\":\"user/1\",\"value\":\"hello\"}\n" : "lost\n";
-        final InputStream keyboard = System.in;
-        final PrintStream out = System.out;
-        final PrintStream err = System.err;
-        System.setIn(new ByteArrayInputStream(typed.getBytes(StandardCharsets.US_ASCII)));
-        System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
-        System.setErr(System.out);
-        try
-        {
-            return RootCommand.run(arguments.toArray(new String[0]));
-        }
-        finally
-        {
-            System.setIn(keyboard);
-            System.setOut(out);
-            System.setErr(err);
-        }
+        final Tool.Result result = Tool.type(typed, arguments.toArray(new String[0]));
+        printed.writeBytes(result.bytes());
+        return result.code();
     }
 
     @Test

@@ -1,8 +1,5 @@
 package io.ukehi.internal.cli;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.MemberStatus;
 import io.ukehi.client.UkehiClient;
@@ -11,17 +8,18 @@ import io.ukehi.kv.KvStateMachine;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;
 import io.ukehi.raft.MemberState;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** {@code ukehi get} where nobody leads, and what it leaves in the log where somebody does. */
 @Tag("aeron")
@@ -60,23 +58,10 @@ class StaleReadTest
 
     private int run(final String... args)
     {
-        final PrintStream out = System.out;
-        final PrintStream err = System.err;
-        final ByteArrayOutputStream output = new ByteArrayOutputStream();
-        final ByteArrayOutputStream errors = new ByteArrayOutputStream();
-        System.setOut(new PrintStream(output, true, StandardCharsets.UTF_8));
-        System.setErr(new PrintStream(errors, true, StandardCharsets.UTF_8));
-        try
-        {
-            return RootCommand.run(args);
-        }
-        finally
-        {
-            System.setOut(out);
-            System.setErr(err);
-            printed = output.toString(StandardCharsets.UTF_8);
-            complaint = errors.toString(StandardCharsets.UTF_8);
-        }
+        final Tool.Result result = Tool.apart(new byte[0], args);
+        printed = result.printed();
+        complaint = result.complaint();
+        return result.code();
     }
 
     /** Asks member 3 alone. */

@@ -1,10 +1,5 @@
 package io.ukehi.internal.cli;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.cli.common.StandardOutput;
@@ -15,18 +10,6 @@ import io.ukehi.kv.KvLock;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.PrintStream;
-import java.net.DatagramSocket;
-import java.net.InetAddress;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterAll;
@@ -37,6 +20,23 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The commands of the store as people type them, against a real node. */
 @Tag("cluster")
@@ -51,8 +51,7 @@ class StoreCommandsTest
     private static UkehiNode node;
     private static String endpoints;
 
-    private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
-    private final ByteArrayOutputStream complaint = new ByteArrayOutputStream();
+    private Tool.Result last;
 
     @BeforeAll
     static void start()
@@ -87,31 +86,18 @@ class StoreCommandsTest
 
     private int run(final String[] arguments)
     {
-        final PrintStream out = System.out;
-        final PrintStream err = System.err;
-        printed.reset();
-        complaint.reset();
-        System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
-        System.setErr(new PrintStream(complaint, true, StandardCharsets.UTF_8));
-        try
-        {
-            return RootCommand.run(arguments);
-        }
-        finally
-        {
-            System.setOut(out);
-            System.setErr(err);
-        }
+        last = Tool.capture(System.in, false, () -> RootCommand.run(arguments));
+        return last.code();
     }
 
     private String printed()
     {
-        return printed.toString(StandardCharsets.UTF_8);
+        return last.printed();
     }
 
     private String complaint()
     {
-        return complaint.toString(StandardCharsets.UTF_8);
+        return last.complaint();
     }
 
     private static UkehiClient client()
@@ -193,7 +179,7 @@ class StoreCommandsTest
         }
         assertEquals(0, putInput(new ByteArrayInputStream(value)), complaint());
         assertEquals(0, run("get", "big", "--raw"), complaint());
-        assertArrayEquals(value, printed.toByteArray());
+        assertArrayEquals(value, last.bytes());
     }
 
     /** As {@code yes | ukehi put big -}: what has no end is not waited for. */
@@ -390,17 +376,9 @@ class StoreCommandsTest
         final StandardOutput full = refusing("No space left on device");
         assertEquals(0, full.exitCode(0, 4));
         printLine(full);
-        final PrintStream err = System.err;
-        System.setErr(new PrintStream(complaint, true, StandardCharsets.UTF_8));
-        try
-        {
-            assertEquals(4, full.exitCode(0, 4));
-            assertEquals(3, full.exitCode(3, 4));
-        }
-        finally
-        {
-            System.setErr(err);
-        }
+        last = Tool.capture(System.in, false, () -> full.exitCode(0, 4));
+        assertEquals(4, last.code());
+        assertEquals(3, full.exitCode(3, 4));
         assertTrue(complaint().contains("No space left on device"), complaint());
     }
 

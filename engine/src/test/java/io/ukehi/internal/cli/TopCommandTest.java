@@ -1,19 +1,17 @@
 package io.ukehi.internal.cli;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 @Tag("aeron")
 @Tag("long")
@@ -29,23 +27,16 @@ class TopCommandTest
             // The check after the put would be committed between the two updates.
             .checkIntervalNs(0)
             .stateMachine(new KvStateMachine());
-        final ByteArrayOutputStream output = new ByteArrayOutputStream();
-        final PrintStream out = System.out;
         try (UkehiNode node = UkehiNode.launch(context))
         {
             final String endpoints = "1=" + context.ownAddress().clientEndpoint();
-            assertEquals(0, RootCommand.run("put", "-e", endpoints, "key", "value"));
-            System.setOut(new PrintStream(output, true, StandardCharsets.UTF_8));
-            assertEquals(0, RootCommand.run("top", "--count", "2", "-e", endpoints));
+            Tool.run(0, "put", "-e", endpoints, "key", "value");
+            final String text = Tool.run(0, "top", "--count", "2", "-e", endpoints);
+
             assertTrue(node.isLeader());
+            assertEquals(3, text.split("member 1 leads", -1).length, text);
+            assertEquals(2, text.split(" 0 entries committed a second\n", -1).length, text);
+            assertEquals(3, text.split("state digest", -1).length, text);
         }
-        finally
-        {
-            System.setOut(out);
-        }
-        final String text = output.toString(StandardCharsets.UTF_8);
-        assertEquals(3, text.split("member 1 leads", -1).length, text);
-        assertEquals(2, text.split("  0 entries committed a second\n", -1).length, text);
-        assertEquals(3, text.split("state digest", -1).length, text);
     }
 }

@@ -1,18 +1,21 @@
 package io.ukehi.internal.transport;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
+import io.ukehi.Child;
 import io.ukehi.Repository;
 import io.ukehi.example.Manual;
 import io.ukehi.internal.aeron.stream.DropReason;
 import io.ukehi.internal.aeron.stream.Envelope;
-import java.nio.file.Path;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import io.ukehi.internal.os.Jvm;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The generated tables of the messages agree with the codecs, and the page about the protocol with the node. */
 class ProtocolPageTest
@@ -21,11 +24,8 @@ class ProtocolPageTest
     @Test
     void shouldPrintEachFieldAtTheOffsetOfItsCodec(@TempDir final Path directory) throws Exception
     {
-        assertEquals(0, new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            Repository.ROOT.resolve("src/build/MessageTables.java").toString(),
-            Repository.ROOT.resolve("codecs/src/main/resources/sbe").toString(),
-            directory.toString()).inheritIO().start().waitFor());
+        Child.run(0, Jvm.brief().program(Repository.ROOT.resolve("src/build/MessageTables.java"),
+            Repository.ROOT.resolve("codecs/src/main/resources/sbe"), directory));
         final String[] schemas = Manual.read(directory.resolve("messages.md")).split("\n## ");
         assertTrue(check(schemas[1], "client") > 150);
         assertTrue(check(schemas[2], "peer") > 150);

@@ -1,23 +1,22 @@
 package io.ukehi.internal.log;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
+import io.ukehi.Child;
+import io.ukehi.internal.os.Jvm;
 import io.ukehi.internal.storage.FileStorage;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
  * System calls of a real process that fail from some moment on, by {@code strace}: it says so and ends, tells nobody of
@@ -49,28 +48,14 @@ class FailingDiskTest
     {
         assumeTrue(hasStrace(), "strace is not installed, or may not trace");
         final Path data = directory.resolve("data");
-        final Process process = new ProcessBuilder(
-            "strace", "-D", "-f", "-qq", "-o", "/dev/null", "-e", "trace=" + systemCall,
-            "-e", "inject=" + systemCall + ":error=" + error + ":when=" + when + "+",
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
-            "-cp", System.getProperty("java.class.path"), PowerCutWorker.class.getName(), data.toString(),
-            String.valueOf(isMapped), "BATCH")
-            .redirectErrorStream(true).start();
-        long durable = 0;
-        String last = "";
-        try (BufferedReader output = new BufferedReader(
-            new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8)))
-        {
-            for (String line = output.readLine(); null != line; line = output.readLine())
-            {
-                last = line;
-                durable = line.startsWith("durable ") ? Long.parseLong(line.substring(8)) : durable;
-            }
-        }
-        assertTrue(process.waitFor(20, TimeUnit.SECONDS));
-        assertEquals(1, process.exitValue());
-        final String said = last;
+        final List<String> strace = List.of("strace", "-D", "-f", "-qq", "-o", "/dev/null", "-e", "trace=" + systemCall,
+            "-e", "inject=" + systemCall + ":error=" + error + ":when=" + when + "+");
+        final List<String> lines = Child.run(
+            1, Jvm.through(strace, Jvm.with().program(PowerCutWorker.class, data, isMapped, "BATCH"))).lines().toList();
+        final long durable = lines.stream().filter(line -> line.startsWith("durable "))
+            .mapToLong(line -> Long.parseLong(line.substring(8))).reduce(0, (before, last) -> last);
+
+        final String said = lines.getLast();
         assertTrue(said.startsWith("failed ") && said.contains(message), said);
         checkHolds(data, durable);
     }

@@ -1,27 +1,27 @@
 package io.ukehi.internal.log;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
+import io.ukehi.Child;
+import io.ukehi.internal.os.Jvm;
 import io.ukehi.internal.segment.SegmentFiles;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.internal.storage.Storage;
 import io.ukehi.log.CorruptionPolicy;
 import io.ukehi.log.Durability;
-import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
  * Bytes that cannot be read are damage. Through a mapping they would end the process, so that each story is told in a
@@ -69,16 +69,8 @@ class UnreadableSegmentTest
     /** What a process says, after it has shut down cleanly. */
     private List<String> tell(final String story, final String... tracer) throws IOException, InterruptedException
     {
-        final List<String> command = new ArrayList<>(List.of(tracer));
-        command.addAll(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED", "-XX:-CreateCoredumpOnCrash",
-            "-XX:ErrorFile=" + directory.resolve("error.log"), "-cp", System.getProperty("java.class.path"),
-            UnreadableSegmentTest.class.getName(), story, directory.toString()));
-        final Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        final String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertTrue(process.waitFor(20, TimeUnit.SECONDS));
-        assertEquals(0, process.exitValue(), said);
-        return said.lines().toList();
+        final Jvm jvm = Jvm.with("-XX:-CreateCoredumpOnCrash", "-XX:ErrorFile=" + directory.resolve("error.log"));
+        return Child.run(0, Jvm.through(List.of(tracer), jvm.program(getClass(), story, directory))).lines().toList();
     }
 
     public static void main(final String[] args) throws IOException

@@ -1,32 +1,34 @@
 package io.ukehi.internal.aeron.version;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.aeron.Aeron;
+import io.ukehi.Child;
 import io.ukehi.bridge.ClusterGateway;
 import io.ukehi.bridge.ClusterImport;
 import io.ukehi.cli.UkehiTool;
 import io.ukehi.client.ClientContext;
+import io.ukehi.internal.os.Jvm;
 import io.ukehi.node.NodeContext;
-import java.io.File;
-import java.io.IOException;
-import java.io.InputStream;
-import java.net.URL;
-import java.net.URLClassLoader;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.concurrent.Callable;
-import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import javax.tools.ToolProvider;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Directories with a few classes take the place of other versions' jars. */
 @Timeout(60)
@@ -160,13 +162,8 @@ class AeronVersionsTest
 
     private void assertEachStartRefuses(final String found) throws Exception
     {
-        final Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED", "-XX:TieredStopAtLevel=1",
-            "-cp", jar + File.pathSeparator + System.getProperty("java.class.path"), Program.class.getName())
-            .redirectErrorStream(true).start();
-        final String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-
-        assertEquals(1, process.waitFor(), output);
+        final String classPath = jar + File.pathSeparator + System.getProperty("java.class.path");
+        final String output = Child.run(1, Jvm.brief().classPath(classPath).program(Program.class));
         assertEquals(5, output.lines().count(), output);
         output.lines().forEach(line -> assertRefuses(found, line));
     }

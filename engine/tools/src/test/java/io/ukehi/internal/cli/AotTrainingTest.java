@@ -1,17 +1,19 @@
 package io.ukehi.internal.cli;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import io.ukehi.internal.os.Jvm;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The launcher says nothing when the training fails, so it would go unnoticed. */
 @Tag("process")
@@ -24,12 +26,8 @@ class AotTrainingTest
         final Path own = Files.createDirectory(directory.resolve("own"));
         final Path foreign = directory.resolve("foreign");
         final Path output = directory.resolve("output");
-        final ProcessBuilder builder = new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED", "-cp", System.getProperty("java.class.path"),
-            AotTraining.class.getName(), own.toString())
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile());
+        final ProcessBuilder builder =
+            Jvm.with().program(AotTraining.class, own).redirectErrorStream(true).redirectOutput(output.toFile());
         builder.environment().put("UKEHI_DATA_DIR", foreign.toString());
         final DatagramSocket silent = new DatagramSocket(0, InetAddress.getByName("localhost"));
         builder.environment().put("UKEHI_CLIENT_ENDPOINTS", "1=localhost:" + silent.getLocalPort());

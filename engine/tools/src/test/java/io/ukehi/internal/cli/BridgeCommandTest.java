@@ -1,22 +1,22 @@
 package io.ukehi.internal.cli;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.aeron.cluster.ClusterMember;
 import io.aeron.cluster.ConsensusModule;
+import io.ukehi.Child;
 import io.ukehi.cli.UkehiTool;
-import java.io.File;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
+import io.ukehi.internal.os.Jvm;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.File;
+import java.util.List;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 @Timeout(60)
 class BridgeCommandTest
@@ -27,14 +27,11 @@ class BridgeCommandTest
         final List<String> jars = List.of(System.getProperty("java.class.path").split(File.pathSeparator));
         final List<String> rest = jars.stream().filter(jar -> !jar.matches(".*aeron-(cluster|archive).*")).toList();
         assertEquals(jars.size() - 2, rest.size());
-        final List<String> command = new ArrayList<>(List.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1",
-            "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
-            "-cp", String.join(File.pathSeparator, rest), UkehiTool.class.getName()));
-        command.addAll(List.of(args));
-        final Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        final String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        return process.waitFor() + " " + output;
+        final Jvm jvm = Jvm.brief().classPath(String.join(File.pathSeparator, rest));
+        try (Child child = new Child(jvm.program(UkehiTool.class, (Object[])args)))
+        {
+            return child.awaitExit(300) + " " + child.output();
+        }
     }
 
     @Tag("long")

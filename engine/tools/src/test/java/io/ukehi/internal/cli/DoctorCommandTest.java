@@ -1,22 +1,20 @@
 package io.ukehi.internal.cli;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.ukehi.internal.os.FreePorts;
-import java.io.ByteArrayOutputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
-import java.io.PrintStream;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** {@code ukehi doctor} on this machine, which has faults where a test makes them. */
 class DoctorCommandTest
@@ -37,19 +35,9 @@ class DoctorCommandTest
         final Path config = directory.resolve("node.properties");
         Files.writeString(config, "ukehi.member.id=1\nukehi.members=" + members + "\nukehi.data.dir=" + data + "\n" +
             "ukehi.segment.length=4m\n" + moreSettings);
-        final ByteArrayOutputStream output = new ByteArrayOutputStream();
-        final PrintStream out = System.out;
-        System.setOut(new PrintStream(output, true, StandardCharsets.UTF_8));
-        try
-        {
-            final int code = RootCommand.run("doctor", "--config", config.toString());
-            assertEquals(expectedCode, code, output.toString(StandardCharsets.UTF_8));
-        }
-        finally
-        {
-            System.setOut(out);
-        }
-        return output.toString(StandardCharsets.UTF_8);
+        final Tool.Result result = Tool.apart(new byte[0], "doctor", "--config", config.toString());
+        assertEquals(expectedCode, result.code(), result.printed());
+        return result.printed();
     }
 
     private String self()

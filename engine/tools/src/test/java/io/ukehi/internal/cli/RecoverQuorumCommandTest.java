@@ -1,26 +1,23 @@
 package io.ukehi.internal.cli;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.ukehi.internal.log.DoubtFile;
 import io.ukehi.internal.log.HardStateFile;
 import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.SegmentedLog;
 import io.ukehi.internal.storage.FileStorage;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.InputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** {@code ukehi recover-quorum DIR} on real directories. */
 class RecoverQuorumCommandTest
@@ -67,21 +64,9 @@ class RecoverQuorumCommandTest
 
     private int run(final String typed, final String... args)
     {
-        final InputStream keyboard = System.in;
-        final PrintStream console = System.out;
-        final ByteArrayOutputStream output = new ByteArrayOutputStream();
-        System.setIn(new ByteArrayInputStream(typed.getBytes(StandardCharsets.US_ASCII)));
-        System.setOut(new PrintStream(output, true, StandardCharsets.UTF_8));
-        try
-        {
-            return RootCommand.run(args);
-        }
-        finally
-        {
-            System.setIn(keyboard);
-            System.setOut(console);
-            printed = output.toString(StandardCharsets.UTF_8);
-        }
+        final Tool.Result result = Tool.apart(typed.getBytes(StandardCharsets.US_ASCII), args);
+        printed = result.printed();
+        return result.code();
     }
 
     @Test

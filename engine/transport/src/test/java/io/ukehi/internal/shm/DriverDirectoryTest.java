@@ -1,12 +1,12 @@
 package io.ukehi.internal.shm;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.ukehi.OtherUser;
 import io.ukehi.internal.os.FileOwners;
+import io.ukehi.internal.os.Jvm;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,9 +14,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** What a killed process leaves in shared memory goes, and nothing else does. */
 class DriverDirectoryTest
@@ -49,10 +51,7 @@ class DriverDirectoryTest
 
     private static Process start(final String name) throws IOException
     {
-        return new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1",
-            "-cp", System.getProperty("java.class.path"), Owner.class.getName(), name)
-            .redirectError(ProcessBuilder.Redirect.INHERIT).start();
+        return Jvm.brief().program(Owner.class, name).redirectError(ProcessBuilder.Redirect.INHERIT).start();
     }
 
     private List<String> files() throws IOException

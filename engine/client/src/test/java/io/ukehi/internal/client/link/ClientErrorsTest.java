@@ -1,9 +1,9 @@
 package io.ukehi.internal.client.link;
 
+import io.ukehi.Child;
+import io.ukehi.internal.os.Jvm;
 import org.junit.jupiter.api.Test;
 
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.logging.Level;
@@ -41,9 +41,7 @@ class ClientErrorsTest
     @Test
     void shouldPrintAnErrorWhileTheJvmEnds() throws Exception
     {
-        final Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-cp", System.getProperty("java.class.path"), Ending.class.getName()).redirectErrorStream(true).start();
-        final String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        final String said = Child.run(0, Jvm.with().program(Ending.class));
 
         assertTrue(said.contains("a late error"), said);
     }

@@ -68,7 +68,7 @@ public final class ChaosSecurity
         this.directory = directory;
         this.observer = observer;
         System.setProperty(Keyring.RENEWAL_PROP_NAME, RENEWAL_MS);
-        cluster.flag("-D" + Keyring.RENEWAL_PROP_NAME + "=" + RENEWAL_MS);
+        cluster.jvm.flags("-D" + Keyring.RENEWAL_PROP_NAME + "=" + RENEWAL_MS);
         final Action switchClients = () ->
         {
             areClientsSecured = !areClientsSecured;

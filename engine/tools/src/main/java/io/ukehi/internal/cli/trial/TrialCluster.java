@@ -1,18 +1,17 @@
 package io.ukehi.internal.cli.trial;
 
 import io.ukehi.internal.os.FreePorts;
+import io.ukehi.internal.os.Jvm;
 import io.ukehi.internal.os.OwnDirectory;
 import io.ukehi.internal.shm.DriverDirectory;
 import io.ukehi.log.Durability;
+
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -21,7 +20,7 @@ import java.util.stream.IntStream;
  * has its own media driver, data directory and, with a {@link ChaosNetwork}, network namespace. Its output goes to a
  * file beside the settings. The processes use the class path and JVM flags of this one.
  */
-public final class TrialCluster implements AutoCloseable
+public class TrialCluster extends ChildProcesses
 {
     /** The main class is given by its name, because it depends on this package. */
     private static final String TOOL = "io.ukehi.cli.UkehiTool";
@@ -31,18 +30,16 @@ public final class TrialCluster implements AutoCloseable
 
     private static final int PEER_PORT = 9001;
     private static final int CLIENT_PORT = 9101;
-    private static final int LINES_TOLD = 5;
 
-    final int size;
-    private final Path directory;
+    public final int size;
     private final String driverDirectory;
     private final ChaosNetwork network;
     /** The peer ports of all members, then their client ports. In a namespace of its own a member can use any port. */
     private final int[] ports;
     private final StringBuilder commonSettings = new StringBuilder();
     private final Map<Integer, String> ownSettings = new HashMap<>();
-    private final List<String> flags = new ArrayList<>(ManagementFactory.getRuntimeMXBean().getInputArguments());
-    private final Process[] processes;
+    /** For the members that are started from now on. */
+    protected Jvm jvm = Jvm.likeThis();
 
     /**
      * @param directory       of settings, data and output.
@@ -56,13 +53,12 @@ public final class TrialCluster implements AutoCloseable
         final Durability durability,
         final ChaosNetwork network) throws IOException
     {
+        super(directory);
         this.size = size;
-        this.directory = directory;
         this.driverDirectory = driverDirectory;
         this.network = network;
         ports = null == network ? FreePorts.pick(2 * size) : null;
-        processes = new Process[size + 1];
-        setting("ukehi.members", addresses(true)).setting("ukehi.durability", durability);
+        commonSettings.append("ukehi.members=" + addresses(size, true) + "\nukehi.durability=" + durability + "\n");
     }
 
     /** Adds a setting for all members that are started from now on. */
@@ -73,22 +69,41 @@ public final class TrialCluster implements AutoCloseable
     }
 
     /** Replaces the lines of settings that only one member has, from its next start on. */
-    void settingsOf(final int id, final String lines)
+    public void settingsOf(final int id, final String lines)
     {
         ownSettings.put(id, lines);
     }
 
-    /** Adds a JVM flag for all members that are started from now on. */
-    void flag(final String flag)
+    /** The first so many members, as in {@code ukehi.members}. */
+    public String members(final int count)
     {
-        flags.add(flag);
+        return addresses(count, true);
     }
 
-    private String addresses(final boolean isForPeers)
+    public String address(final int id)
     {
-        return IntStream.rangeClosed(1, size).mapToObj(id -> id + "=" + host(id) + ":" +
-            (isForPeers ? (null == network ? ports[id - 1] : PEER_PORT) + ":" : "") + clientPort(id))
-            .collect(Collectors.joining(","));
+        return address(id, true);
+    }
+
+    public String endpoint(final int id)
+    {
+        return address(id, false);
+    }
+
+    private String addresses(final int count, final boolean isForPeers)
+    {
+        return IntStream.rangeClosed(1, count).mapToObj(id -> address(id, isForPeers)).collect(Collectors.joining(","));
+    }
+
+    private String address(final int id, final boolean isForPeers)
+    {
+        return id + "=" + host(id) + ":" + (isForPeers ? (null == network ? ports[id - 1] : PEER_PORT) + ":" : "") +
+            clientPort(id);
+    }
+
+    public Path data(final int id)
+    {
+        return directory.resolve("node-" + id);
     }
 
     private String host(final int id)
@@ -104,7 +119,7 @@ public final class TrialCluster implements AutoCloseable
     /** The addresses of the members for clients. */
     public String endpoints()
     {
-        return addresses(false);
+        return addresses(size, false);
     }
 
     /** The page of a member that shows the whole cluster. */
@@ -138,113 +153,23 @@ public final class TrialCluster implements AutoCloseable
         final Path config = directory.resolve("node-" + id + ".properties");
         Files.writeString(config, commonSettings + ownSettings.getOrDefault(id, "") +
             "ukehi.member.id=" + id + "\n" +
-            "ukehi.data.dir=" + directory.resolve("node-" + id) + "\n" +
+            "ukehi.data.dir=" + data(id) + "\n" +
             "ukehi.aeron.dir=" + aeronDirectory(id) + "\n");
-        final List<String> command = new ArrayList<>(null == network ? List.<String>of() : network.prefix(id));
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(flags);
-        command.add("-cp");
-        command.add(System.getProperty("java.class.path"));
-        command.addAll(List.of(TOOL, "node", "--config", config.toString()));
-        final ProcessBuilder builder = new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(output(id).toFile()));
-        builder.environment().keySet().removeIf(name -> name.startsWith("UKEHI_"));
-        processes[id] = builder.start();
-    }
-
-    private Path output(final int id)
-    {
-        return directory.resolve("node-" + id + ".out");
+        start(id, Jvm.through(
+            null == network ? List.of() : network.prefix(id), jvm.program(TOOL, "node", "--config", config)));
     }
 
     /** Process id of a member that runs. */
     public long pid(final int id)
     {
-        return processes[id].pid();
+        return process(id).pid();
     }
 
-    /** SIGKILL: the process writes nothing more and informs nobody. The member is expected to be down then. */
-    public void kill(final int id)
-    {
-        processes[id].destroyForcibly();
-        if (!hasEnded(id))
-        {
-            throw new IllegalStateException("the process of member " + id + " does not end");
-        }
-        processes[id] = null;
-    }
-
-    /** SIGSTOP: the process stands still, and time goes on. */
-    public void pause(final int id) throws IOException
-    {
-        signal(id, "-STOP");
-    }
-
-    /** SIGCONT. */
-    void resume(final int id) throws IOException
-    {
-        signal(id, "-CONT");
-    }
-
-    private void signal(final int id, final String signal) throws IOException
-    {
-        final Process kill = new ProcessBuilder("kill", signal, Long.toString(pid(id))).start();
-        if (0 != kill.onExit().join().exitValue())
-        {
-            throw new IOException("kill " + signal + " of member " + id + " failed");
-        }
-    }
-
-    /** Waits for the end of a process that was told to end. */
-    private boolean hasEnded(final int id)
-    {
-        try
-        {
-            return processes[id].waitFor(10, TimeUnit.SECONDS);
-        }
-        catch (final InterruptedException ex)
-        {
-            processes[id].destroyForcibly();
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted", ex);
-        }
-    }
-
-    /** Throws if a process that should run has ended, with what it printed last. */
-    public void checkRunning() throws IOException
-    {
-        for (int id = 1; id <= size; id++)
-        {
-            if (null != processes[id] && !processes[id].isAlive())
-            {
-                final List<String> lines = Files.readAllLines(output(id));
-                throw new IllegalStateException(
-                    "member " + id + " has exited with code " + processes[id].exitValue() + ": " +
-                    String.join("\n  ", lines.subList(Math.max(0, lines.size() - LINES_TOLD), lines.size())));
-            }
-        }
-    }
-
-    /** Stops all running members with SIGTERM, and kills those that are paused. */
     @Override
     public void close()
     {
-        for (final Process process : processes)
-        {
-            if (null != process)
-            {
-                process.destroy();
-            }
-        }
-        for (int id = 1; id <= size; id++)
-        {
-            if (null != processes[id] && !hasEnded(id))
-            {
-                kill(id);
-            }
-            OwnDirectory.delete(Path.of(aeronDirectory(id)));
-        }
+        super.close();
+        IntStream.rangeClosed(1, size).forEach(id -> OwnDirectory.delete(Path.of(aeronDirectory(id))));
         DriverDirectory.removeDead(driverDirectory);
     }
 }
