@@ -24,7 +24,7 @@
         <resources><resource><directory>../transport/target/classes</directory></resource></resources>
         <plugins>
             <plugin>
-                <!-- Removes the classes that the transport no longer has, as in ../pom.xml. -->
+                <!-- Removes the classes that the transport no longer has, as in ../pom.xml. Below "internal" this module has only "client". -->
                 <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId>
                 <executions>
                     <execution><id>readable-jar</id><phase>none</phase></execution>
@@ -38,6 +38,9 @@
                                     <fileset dir="../transport/target/classes/io/ukehi/internal"/>
                                     <preserveintarget><include name="client/**"/></preserveintarget>
                                 </sync>
+                                <sync todir="${project.build.directory}/sources">
+                                    <fileset dir="../transport/src/main/java"/><fileset dir="src/main/java"/>
+                                </sync>
                             </target>
                         </configuration>
                     </execution>
@@ -45,9 +48,14 @@
             </plugin>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
-                <executions><execution><id>fixtures</id><phase>package</phase></execution></executions>
+                <executions>
+                    <execution><id>fixtures</id><phase>package</phase></execution>
+                    <execution>
+                        <id>sources</id><phase>package</phase><goals><goal>jar</goal></goals>
+                        <configuration><classesDirectory>${project.build.directory}/sources</classesDirectory><classifier>sources</classifier></configuration>
+                    </execution>
+                </executions>
             </plugin>
-            <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId></plugin>
         </plugins>
     </build>
 </project>

@@ -3,10 +3,12 @@ package io.ukehi;
 import io.aeron.CommonContext;
 import io.ukehi.internal.cli.trial.TrialCluster;
 import io.ukehi.internal.os.OwnDirectory;
+import io.ukehi.internal.os.Signals;
 import io.ukehi.internal.shm.DriverDirectory;
 import io.ukehi.log.Durability;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.util.UUID;
 
@@ -25,6 +27,20 @@ public class ProcessCluster extends TrialCluster
     {
         super.kill(id);
         OwnDirectory.delete(Path.of(aeronDirectory(id)));
+    }
+
+    /** Returns when the last thread of the member stands still. */
+    @Override
+    public void pause(final int id) throws IOException
+    {
+        try
+        {
+            Signals.pause(process(id));
+        }
+        catch (final InterruptedException ex)
+        {
+            throw new InterruptedIOException();
+        }
     }
 
     @Override

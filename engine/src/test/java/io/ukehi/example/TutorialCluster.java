@@ -2,7 +2,6 @@ package io.ukehi.example;
 
 import io.ukehi.ProcessCluster;
 import io.ukehi.internal.os.Jvm;
-import io.ukehi.internal.os.Signals;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -66,7 +65,7 @@ final class TutorialCluster extends ProcessCluster
                 if (0 == killed && found.matches())
                 {
                     killed = Integer.parseInt(found.group(2));
-                    Signals.pause(process(killed));
+                    pause(killed);
                     Thread.sleep(UNANSWERED_MS);
                     kill(killed);
                 }

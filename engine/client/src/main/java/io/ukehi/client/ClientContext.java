@@ -47,7 +47,7 @@ import java.util.concurrent.TimeUnit;
  * nanoseconds here and have a unit in properties ({@code 20ms}); sizes are in bytes here and may have a unit there
  * ({@code 8m}).
  * <p>
- * A context belongs to one client.
+ * A context belongs to one client, which reads it when it opens.
  */
 public final class ClientContext
 {

@@ -12,7 +12,7 @@ enum ClientExceptions implements Exceptions
     @Override
     public RuntimeException general(final String message, final Throwable cause)
     {
-        return new UkehiClientException(message, cause);
+        return null == cause ? new UkehiClientException(message) : new UkehiClientException(message, cause);
     }
 
     @Override

@@ -249,14 +249,17 @@ public final class AsyncCalls implements OutcomeSink
 
     private <T> void complete(final Command<T> command, final Ended ended)
     {
+        T result = null;
+        RuntimeException failure = command.call.failure();
         try
         {
-            end(command, command.isCommitted() ? command.result.apply(ended) : null, command.call.failure());
+            result = command.isCommitted() ? command.result.apply(ended) : null;
         }
         catch (final RuntimeException rejection)
         {
-            end(command, null, rejection);
+            failure = rejection;
         }
+        end(command, result, failure);
     }
 
     private void advance(final Query<?> query, final long nowNs)

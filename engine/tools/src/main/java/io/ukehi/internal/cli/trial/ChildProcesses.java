@@ -66,13 +66,10 @@ public class ChildProcesses implements AutoCloseable
         return running.remove(id);
     }
 
-    /** SIGKILL: the process writes nothing more and informs nobody. */
+    /** SIGKILL: the process writes nothing more and informs nobody. An interrupt does not end the wait. */
     public void kill(final int id)
     {
-        if (!hasEnded(release(id).destroyForcibly()))
-        {
-            throw new IllegalStateException("the process of member " + id + " does not end");
-        }
+        release(id).destroyForcibly().onExit().join();
     }
 
     public void killAll()
@@ -110,9 +107,8 @@ public class ChildProcesses implements AutoCloseable
         }
         catch (final InterruptedException ex)
         {
-            process.destroyForcibly();
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted", ex);
+            return false;
         }
     }
 
@@ -130,7 +126,7 @@ public class ChildProcesses implements AutoCloseable
         });
     }
 
-    /** Stops all running members with SIGTERM, and kills those that are paused. */
+    /** Stops all running members with SIGTERM, and kills those that are paused, or all after an interrupt. */
     @Override
     public void close()
     {
