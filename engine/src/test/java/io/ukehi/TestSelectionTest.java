@@ -1,10 +1,10 @@
 package io.ukehi;
 
+import static io.ukehi.example.Manual.read;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.PathMatcher;
@@ -22,18 +22,6 @@ class TestSelectionTest
     private static final Path ROOT = Repository.ROOT;
     private static final Pattern TEST = Pattern.compile(
         "(?m)^ +@(Test|ParameterizedTest|RepeatedTest|TestFactory|TestTemplate)\\b");
-
-    private static String read(final Path file)
-    {
-        try
-        {
-            return Files.readString(file);
-        }
-        catch (final IOException ex)
-        {
-            throw new UncheckedIOException(ex);
-        }
-    }
 
     @Test
     void shouldRunEachTestInOneOfTwoCommandsAsThePagesSay() throws IOException

@@ -14,9 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.File;
-import java.io.IOException;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -107,18 +105,6 @@ class ModulePathTest
         Files.writeString(directory.resolve(name + ".java"), source);
     }
 
-    private static String read(final Path file)
-    {
-        try
-        {
-            return Files.readString(file);
-        }
-        catch (final IOException ex)
-        {
-            throw new UncheckedIOException(ex);
-        }
-    }
-
     @BeforeAll
     static void requireJars() throws Exception
     {
@@ -146,7 +132,7 @@ class ModulePathTest
             .redirectOutput(output.toFile()).start();
         try
         {
-            assertTrue(process.waitFor(100, TimeUnit.SECONDS), () -> "it runs on, and has said " + read(output));
+            assertTrue(process.waitFor(100, TimeUnit.SECONDS), "it runs on, and has said " + Files.readString(output));
         }
         finally
         {

@@ -15,12 +15,17 @@ public final class Await
 
     public static void await(final BooleanSupplier condition)
     {
-        final long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+        await(20, condition);
+    }
+
+    public static void await(final long seconds, final BooleanSupplier condition)
+    {
+        final long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         while (!condition.getAsBoolean())
         {
             if (System.nanoTime() - deadlineNs > 0)
             {
-                throw new AssertionError("it did not happen within 20 seconds");
+                throw new AssertionError("it did not happen within " + seconds + " seconds");
             }
             // Spinning would take one of few cores from the nodes.
             LockSupport.parkNanos(INTERVAL_NS);

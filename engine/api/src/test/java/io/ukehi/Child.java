@@ -1,9 +1,12 @@
 package io.ukehi;
 
+import io.ukehi.internal.os.Jvm;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -27,6 +30,15 @@ public final class Child implements AutoCloseable
         {
             assertEquals(exitCode, child.awaitExit(300), child.output());
             return child.output();
+        }
+    }
+
+    /** Runs a command that must end within a minute. The shell gives an exit code even if the program is missing. */
+    public static int exitCodeOf(final String... command) throws IOException, InterruptedException
+    {
+        try (Child child = new Child(Jvm.through(List.of("sh", "-c", "\"$@\"", "sh"), new ProcessBuilder(command))))
+        {
+            return child.awaitExit(60);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.ukehi;
 
 import java.io.File;
+import java.io.IOException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 
@@ -17,5 +18,12 @@ public final class Programs
         return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
             .map(directory -> new File(directory, name)).filter(File::canExecute).map(File::getAbsolutePath)
             .findFirst().orElseGet(() -> Assumptions.abort(name + " is not on the path"));
+    }
+
+    /** Skips the test unless {@code strace} can trace a program that it starts. */
+    public static void assumeStrace() throws IOException, InterruptedException
+    {
+        Assumptions.assumeTrue(0 == Child.exitCodeOf("strace", "-f", "-qq", "-o", "/dev/null", "true"),
+            "strace is not installed, or may not trace");
     }
 }

@@ -3,6 +3,7 @@ package io.ukehi.example;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Await;
 import io.ukehi.Repository;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.node.CommandOutcome;
@@ -84,10 +85,7 @@ class EmbeddingExampleTest
                 .segmentLength(2 * 1024 * 1024)
                 .dataDirectoryName(directory.toString())))
         {
-            while (MemberState.LEADER != node.state())
-            {
-                Thread.onSpinWait();
-            }
+            Await.await(60, () -> MemberState.LEADER == node.state());
             assertEquals("reply 100 at 2", EmbeddingExample.change(node, 100));
             assertEquals("reply 70 at 3", EmbeddingExample.change(node, -30));
             assertEquals("reply -1 at 4", EmbeddingExample.change(node, -71));

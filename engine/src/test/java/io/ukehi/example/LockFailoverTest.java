@@ -1,5 +1,6 @@
 package io.ukehi.example;
 
+import static io.ukehi.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -23,7 +24,6 @@ import java.sql.DriverManager;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class LockFailoverTest
 {
+    private static final long WAIT_S = 30;
     private static final long LEASE_NS = TimeUnit.SECONDS.toNanos(3);
     private static final int SIZE = 3;
 
@@ -66,7 +67,7 @@ class LockFailoverTest
             table.create(1);
             final LeaderLease deposed = new LeaderLease(new KvClient(first), "venue", LEASE_NS);
             final LeaderLease successor = new LeaderLease(new KvClient(second), "venue", LEASE_NS);
-            await(() -> isHeld(deposed));
+            await(WAIT_S, () -> isHeld(deposed));
             final long old = deposed.token();
             assertFalse(isHeld(successor));
             assertEquals(LeaderLease.NO_TOKEN, successor.token());
@@ -75,7 +76,7 @@ class LockFailoverTest
 
             // From here on the holder is paused, in the middle of what it does.
             leader().close();
-            await(() -> isHeld(successor));
+            await(WAIT_S, () -> isHeld(successor));
             assertTrue(FencingToken.isBefore(old, successor.token()));
             assertTrue(FencingToken.term(old) < FencingToken.term(successor.token()));
             assertTrue(file.append(successor.token(), "second"));
@@ -86,8 +87,8 @@ class LockFailoverTest
             assertFalse(table.set(deposed.token(), 1, 101));
             assertFalse(table.addOnce(deposed.token(), 1, 1));
 
-            await(() -> !isHeld(deposed) && LeaderLease.NO_TOKEN == deposed.token());
-            await(() -> isHeld(successor));
+            await(WAIT_S, () -> !isHeld(deposed) && LeaderLease.NO_TOKEN == deposed.token());
+            await(WAIT_S, () -> isHeld(successor));
             assertTrue(file.append(successor.token(), "third"));
             assertTrue(table.set(successor.token(), 1, 300));
             assertEquals(300, table.balance(1));
@@ -104,11 +105,11 @@ class LockFailoverTest
         {
             final LeaderLease one = new LeaderLease(new KvClient(first), "venue", TimeUnit.HOURS.toNanos(1));
             final LeaderLease other = new LeaderLease(new KvClient(second), "venue", TimeUnit.HOURS.toNanos(1));
-            await(() -> isHeld(one));
+            await(WAIT_S, () -> isHeld(one));
             final long token = one.token();
             one.release();
             assertEquals(LeaderLease.NO_TOKEN, one.token());
-            await(() -> isHeld(other));
+            await(WAIT_S, () -> isHeld(other));
             assertTrue(FencingToken.isBefore(token, other.token()));
             assertFalse(isHeld(one));
         }
@@ -123,13 +124,13 @@ class LockFailoverTest
         try (UkehiClient first = connect())
         {
             final LeaderLease one = new LeaderLease(new KvClient(first), "venue", TimeUnit.HOURS.toNanos(1));
-            await(() -> isHeld(one));
+            await(WAIT_S, () -> isHeld(one));
             token = one.token();
         }
         try (UkehiClient second = connect())
         {
             final LeaderLease other = new LeaderLease(new KvClient(second), "venue", LEASE_NS);
-            await(() -> isHeld(other));
+            await(WAIT_S, () -> isHeld(other));
             assertTrue(FencingToken.isBefore(token, other.token()));
         }
     }
@@ -166,7 +167,7 @@ class LockFailoverTest
                 .dataDirectoryName(directory.resolve("node-" + id).toString())
                 .stateMachine(new KvStateMachine())));
         }
-        await(() -> nodes.stream().anyMatch(node -> MemberState.LEADER == node.state()));
+        await(WAIT_S, () -> nodes.stream().anyMatch(node -> MemberState.LEADER == node.state()));
     }
 
     private UkehiNode leader()
@@ -177,15 +178,5 @@ class LockFailoverTest
     private UkehiClient connect()
     {
         return UkehiClient.connect(new ClientContext().embeddedDriver(true).endpoints(endpoints));
-    }
-
-    private static void await(final BooleanSupplier condition)
-    {
-        final long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (!condition.getAsBoolean())
-        {
-            assertTrue(System.nanoTime() - deadlineNs < 0, "it did not happen within 30 seconds");
-            Thread.onSpinWait();
-        }
     }
 }

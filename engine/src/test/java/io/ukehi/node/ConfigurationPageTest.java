@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.Repository;
+import io.ukehi.example.Manual;
 import io.ukehi.internal.settings.SettingRows;
 import io.ukehi.internal.settings.Settings;
 import io.ukehi.kv.KvStateMachine;
@@ -25,19 +26,7 @@ class ConfigurationPageTest
     private static final Path PAGE =
         Repository.ROOT.resolve("src/site/markdown/configuration.md");
 
-    private final String page = read();
-
-    private static String read()
-    {
-        try
-        {
-            return Files.readString(PAGE);
-        }
-        catch (final IOException ex)
-        {
-            throw new AssertionError(ex);
-        }
-    }
+    private final String page = Manual.read(PAGE);
 
     @Test
     void shouldTellEverySettingAsItIsDeclared() throws IOException

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Await;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.log.IdentityFile;
@@ -71,10 +72,7 @@ class ListenHostTest
         final String own = ":" + ports[0] + ":" + ports[1];
         try (UkehiNode node = UkehiNode.launch(context().members("1=0.0.0.0" + own)))
         {
-            while (MemberState.LEADER != node.state())
-            {
-                Thread.onSpinWait();
-            }
+            Await.await(60, () -> MemberState.LEADER == node.state());
             final AdminResult refusal = node.addMember("2=localhost:1:2").get(10, TimeUnit.SECONDS);
             assertEquals(AdminOutcome.INVALID, refusal.outcome());
             assertTrue(refusal.text().contains("first \"ukehi members add 1=HOST" + own + "\""), refusal.text());

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.Await;
+import io.ukehi.Child;
 import io.ukehi.Programs;
 import io.ukehi.Repository;
 import io.ukehi.example.Manual;
@@ -13,7 +14,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -155,11 +155,8 @@ class MonitoringFilesTest
     @Tag("long")
     void shouldFireTheRightAlerts() throws Exception
     {
-        final Process promtool = new ProcessBuilder(Programs.assumeInstalled("promtool"), "test", "rules",
-            Repository.ROOT.resolve("engine/src/test/resources/prometheus-alerts-test.yml").toString())
-            .redirectErrorStream(true).start();
-        final String said = new String(promtool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(0, promtool.waitFor(), said);
+        Child.run(0, new ProcessBuilder(Programs.assumeInstalled("promtool"), "test", "rules",
+            Repository.ROOT.resolve("engine/src/test/resources/prometheus-alerts-test.yml").toString()));
     }
 
     @Test

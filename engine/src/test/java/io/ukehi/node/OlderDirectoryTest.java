@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.Await;
+import io.ukehi.Directories;
 import io.ukehi.internal.inspect.WalReader;
 import io.ukehi.internal.log.OlderFixtures;
 import io.ukehi.statemachine.CommandHeader;
@@ -41,7 +42,7 @@ class OlderDirectoryTest
     {
         for (int id = 1; id <= 2; id++)
         {
-            copy(name, directory.resolve("node-" + id));
+            Directories.copy(OlderFixtures.resource(name), directory.resolve("node-" + id));
         }
         final List<List<String>> applied = new ArrayList<>();
         final List<String> listed = Files.readAllLines(OlderFixtures.resource(name + ".entries.txt"));
@@ -101,18 +102,6 @@ class OlderDirectoryTest
             crc.update(bytes);
             lines.add(String.format("%d %d 0x%x %d %08x",
                 header.index(), header.term(), header.fencingToken(), length, crc.getValue()));
-        }
-    }
-
-    private static void copy(final String name, final Path target) throws IOException
-    {
-        Files.createDirectories(target);
-        try (Stream<Path> files = Files.list(OlderFixtures.resource(name)))
-        {
-            for (final Path file : files.toList())
-            {
-                Files.copy(file, target.resolve(file.getFileName()));
-            }
         }
     }
 

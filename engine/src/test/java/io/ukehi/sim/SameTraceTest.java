@@ -1,8 +1,9 @@
 package io.ukehi.sim;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import io.ukehi.Child;
+import io.ukehi.internal.os.Jvm;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -13,9 +14,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
  * The same seed produces the same events: every byte of 200 traces, and of some on another JDK, if there is one of
@@ -31,9 +32,6 @@ class SameTraceTest
     private static final int EVENTS = 5_000;
     private static final int LEAST_VERSION = 21;
     private static final long TIMEOUT_MINUTES = 30;
-
-    @TempDir
-    Path directory;
 
     @Tag("long")
     @Test
@@ -68,25 +66,16 @@ class SameTraceTest
         }
     }
 
-    private List<String> digestsOf(final Path home) throws IOException, InterruptedException
+    private static List<String> digestsOf(final Path home) throws IOException, InterruptedException
     {
-        final Path out = directory.resolve("digests");
-        final Process process = new ProcessBuilder(
-            home.resolve("bin/java").toString(), "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
-            "-XX:+UseParallelGC", "-Xmx512m", "-cp", System.getProperty("java.class.path"), Simulate.class.getName(),
-            "--seed", String.valueOf(BASE), "--seeds", String.valueOf(SEEDS_ELSEWHERE),
-            "--events", String.valueOf(EVENTS), "--digest")
-            .redirectErrorStream(true).redirectOutput(out.toFile()).start();
-        try
+        final ProcessBuilder simulator = Jvm.with("-XX:+UseParallelGC", "-Xmx512m")
+            .program(Simulate.class, "--seed", BASE, "--seeds", SEEDS_ELSEWHERE, "--events", EVENTS, "--digest");
+        simulator.command().set(0, home.resolve("bin/java").toString());
+        try (Child child = new Child(simulator))
         {
-            assertTrue(process.waitFor(TIMEOUT_MINUTES, TimeUnit.MINUTES), "another JDK answers");
+            child.awaitExit(TimeUnit.MINUTES.toSeconds(TIMEOUT_MINUTES));
+            return child.output().lines().filter(line -> line.startsWith("seed ")).toList();
         }
-        finally
-        {
-            process.destroyForcibly();
-        }
-        return Files.readAllLines(out, StandardCharsets.UTF_8).stream()
-            .filter(line -> line.startsWith("seed ")).toList();
     }
 
     /** One home of each version but the present one, where JDKs use to be installed. */

@@ -39,10 +39,10 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import static io.ukehi.Await.await;
 import static io.ukehi.Await.polling;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -55,6 +55,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 @Timeout(180)
 class BackupCommandTest
 {
+    private static final long WAIT_S = 180;
     private static final String TOKEN = "a token of a test";
     private static final int KEYS = 300;
     private static final int VALUE_LENGTH = 2_000;
@@ -114,14 +115,6 @@ class BackupCommandTest
         for (int id = 1; id <= 3; id++)
         {
             launch(id, members, directory.resolve("node-" + id), new KvStateMachine());
-        }
-    }
-
-    private static void await(final BooleanSupplier condition) throws InterruptedException
-    {
-        while (!condition.getAsBoolean())
-        {
-            Thread.sleep(5);
         }
     }
 
@@ -186,7 +179,7 @@ class BackupCommandTest
     {
         launchAll(members(0), root.resolve("old"));
         assertEquals(0, run("put", "key", "old", "-e", endpoints(0), "--timeout", "30"), () -> printed);
-        await(() -> nodes[0].counter(NodeCounters.Kind.APPLIED_INDEX) > 1);
+        await(WAIT_S, () -> nodes[0].counter(NodeCounters.Kind.APPLIED_INDEX) > 1);
         final long limit = nodes[0].counter(NodeCounters.Kind.TIMER_LIMIT);
         assertTrue(limit < Services.MAX_TIMERS);
         final String file = root.resolve("backup").toString();
@@ -196,7 +189,7 @@ class BackupCommandTest
         final Path directory = root.resolve("new");
         assertEquals(0, run("restore", file, "--members", members(6), "--directory", directory.toString()));
         final UkehiNode node = launch(1, members(6), directory.resolve("node-1"), new KvStateMachine());
-        await(() -> node.counter(NodeCounters.Kind.APPLIED_INDEX) > 1 &&
+        await(WAIT_S, () -> node.counter(NodeCounters.Kind.APPLIED_INDEX) > 1 &&
             node.counter(NodeCounters.Kind.TIMER_LIMIT) > 0 && MemberState.RECOVERING != node.state());
         assertEquals(limit, node.counter(NodeCounters.Kind.TIMER_LIMIT));
     }
@@ -208,7 +201,7 @@ class BackupCommandTest
         launchAll(members(0), root.resolve("old"));
         final NavigableMap<Long, Put> written = new ConcurrentSkipListMap<>();
         final Thread writer = write(written);
-        await(() -> written.size() > 2 * KEYS);
+        await(WAIT_S, () -> written.size() > 2 * KEYS);
         final Path[] files = new Path[3];
         final long[] indexes = new long[3];
         for (int id = 1; id <= 3; id++)
@@ -226,7 +219,7 @@ class BackupCommandTest
                 told.getJSONObject("members").getString("2").replaceAll(".*:", ""));
         }
         final long last = written.lastKey();
-        await(() -> written.lastKey() > last + 10);
+        await(WAIT_S, () -> written.lastKey() > last + 10);
         writer.interrupt();
         writer.join();
         CloseHelper.closeAll(nodes);
@@ -254,7 +247,7 @@ class BackupCommandTest
         final Path file = root.resolve("backup");
         assertEquals(0, run("backup", file.toString(), "-e", endpoints(0), "--token", TOKEN), () -> printed);
         assertEquals(0, run("put", "key", "later", "-e", endpoints(0), "--timeout", "30"), () -> printed);
-        await(() -> Arrays.stream(nodes).allMatch(node -> node.counter(NodeCounters.Kind.APPLIED_INDEX) ==
+        await(WAIT_S, () -> Arrays.stream(nodes).allMatch(node -> node.counter(NodeCounters.Kind.APPLIED_INDEX) ==
             nodes[0].counter(NodeCounters.Kind.LAST_INDEX)));
         final String later = root.resolve("later").toString();
         assertEquals(0, run("backup", later, "-e", endpoints(0), "--token", TOKEN), () -> printed);
@@ -276,8 +269,8 @@ class BackupCommandTest
         final UkehiNode old = launch(3, members(0), root.resolve("old/node-3"), new KvStateMachine());
         launch(1, members(0), first, new KvStateMachine());
         launch(2, members(0), second, new KvStateMachine());
-        await(() -> errors.stream().anyMatch(error -> error.getMessage().contains("belongs to cluster " + identity)));
-        await(() -> nodes[0].isLeader() || nodes[1].isLeader());
+        await(WAIT_S, () -> errors.stream().anyMatch(error -> error.getMessage().contains("belongs to cluster " + identity)));
+        await(WAIT_S, () -> nodes[0].isLeader() || nodes[1].isLeader());
         assertEquals(-1, old.leaderId());
         assertEquals(1, run("status", "-e", endpoints(0)), () -> printed);
         assertTrue(printed.contains("cluster " + identity + ": member 1, 2"), printed);
@@ -347,7 +340,7 @@ class BackupCommandTest
         };
         final UkehiNode node = launch(
             1, endpoint(0, 1).replace("localhost", "localhost:" + ports[0]), root.resolve("node"), counting);
-        await(node::isLeader);
+        await(WAIT_S, node::isLeader);
         node.submit(new UnsafeBuffer(new byte[8]), 0, 8).get();
         assertRefused("copy its data directory", "backup", root.resolve("backup").toString(), "-e", endpoint(0, 1),
             "--token", TOKEN);
@@ -388,13 +381,13 @@ class BackupCommandTest
             new ClientContext().embeddedDriver(true).endpoints(endpoints(0)), 1);
             UkehiClient client = connect(endpoints(0)))
         {
-            await(polling(() -> live.poll(model), () -> !heard.isEmpty()));
+            await(WAIT_S, polling(() -> live.poll(model), () -> !heard.isEmpty()));
             CloseHelper.closeAll(nodes);
             assertEquals(0, run("restore", file, "--members", members(0), "--directory", root + "/new"), () -> printed);
             launchAll(members(0), root.resolve("new"));
-            await(polling(() -> client.poll(null), () -> client.leaderId() > 0 && client.term() > 1_000_000));
+            await(WAIT_S, polling(() -> client.poll(null), () -> client.leaderId() > 0 && client.term() > 1_000_000));
             new KvClient(client).put("later", "value");
-            await(polling(() -> live.poll(model), () -> heard.contains("later")));
+            await(WAIT_S, polling(() -> live.poll(model), () -> heard.contains("later")));
             assertEquals(List.of("key", "other history", "later"), heard);
         }
         for (final String from : List.of(position, "1000"))

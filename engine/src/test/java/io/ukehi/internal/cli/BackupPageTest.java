@@ -2,6 +2,7 @@ package io.ukehi.internal.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.ukehi.Directories;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.os.FreePorts;
@@ -9,11 +10,7 @@ import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -52,19 +49,6 @@ class BackupPageTest
             .stateMachine(new KvStateMachine()));
     }
 
-    private static void copy(final Path from, final Path to) throws IOException
-    {
-        final List<Path> files;
-        try (Stream<Path> all = Files.walk(from))
-        {
-            files = all.toList();
-        }
-        for (final Path file : files)
-        {
-            Files.copy(file, to.resolve(from.relativize(file).toString()));
-        }
-    }
-
     @Test
     void shouldRestoreAClusterFromTheDirectoryOfOneMember() throws Exception
     {
@@ -79,7 +63,7 @@ class BackupPageTest
             assertEquals(0, RootCommand.run("put", "greeting", "hello", "-e", endpoints, "--timeout", "30"));
             assertEquals(0, RootCommand.run("snapshot", "3", "-e", endpoints, "--timeout", "30"));
             nodes[2].close();
-            copy(root.resolve("node-3"), backup);
+            Directories.copy(root.resolve("node-3"), backup);
             assertEquals(0, RootCommand.run("wal", "verify", backup.toString()));
             assertEquals(0, RootCommand.run("put", "greeting", "a mistake", "-e", endpoints, "--timeout", "30"));
             CloseHelper.closeAll(nodes);

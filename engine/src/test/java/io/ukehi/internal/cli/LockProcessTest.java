@@ -22,8 +22,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 
+import static io.ukehi.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -35,6 +35,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 @Tag("long")
 class LockProcessTest
 {
+    private static final long WAIT_S = 120;
+
     @TempDir
     private Path directory;
 
@@ -58,7 +60,7 @@ class LockProcessTest
             UkehiTool.class, "lock", "-e", endpoints, "--timeout", "60", "--lease", "60", "venue", "--",
             "sh", "-c", "sleep 600 & echo $! > " + pidFile() + "; wait; echo ended")
             .redirectErrorStream(true).redirectOutput(directory.resolve("output").toFile()).start();
-        await(() -> Files.exists(pidFile()) && pidFile().toFile().length() > 1);
+        await(WAIT_S, () -> Files.exists(pidFile()) && pidFile().toFile().length() > 1);
     }
 
     private Path pidFile()
@@ -73,20 +75,12 @@ class LockProcessTest
         node.close();
     }
 
-    private static void await(final BooleanSupplier condition) throws InterruptedException
-    {
-        while (!condition.getAsBoolean())
-        {
-            Thread.sleep(20);
-        }
-    }
-
     /** What the command has started: its directory in /proc. */
     private Path worker() throws IOException, InterruptedException
     {
         final Path worker = Path.of("/proc", Files.readString(pidFile()).strip());
         // A process has no command line for a moment while it starts its program.
-        await(() -> isRunning(worker));
+        await(WAIT_S, () -> isRunning(worker));
         return worker;
     }
 
@@ -124,6 +118,6 @@ class LockProcessTest
     {
         final Path worker = worker();
         process.destroyForcibly().waitFor();
-        await(() -> !isRunning(worker));
+        await(WAIT_S, () -> !isRunning(worker));
     }
 }

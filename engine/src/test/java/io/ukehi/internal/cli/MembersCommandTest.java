@@ -1,5 +1,6 @@
 package io.ukehi.internal.cli;
 
+import io.ukehi.Await;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.node.NodeContext;
@@ -61,10 +62,7 @@ class MembersCommandTest
     {
         try (UkehiNode first = launch(1); UkehiNode second = launch(2))
         {
-            while (MemberState.LEADER != first.state())
-            {
-                Thread.onSpinWait();
-            }
+            Await.await(60, () -> MemberState.LEADER == first.state());
             assertEquals(1, run("members", "remove", "7"), printed);
             assertTrue(printed.contains("there is no member 7"), printed);
             assertEquals(1, run("members", "add", "2=localhost"), printed);
@@ -82,10 +80,7 @@ class MembersCommandTest
 
             endpoints += ",2=localhost:" + ports[3];
             assertEquals(0, run("members", "remove", "1"), printed);
-            while (MemberState.LEADER != second.state())
-            {
-                Thread.onSpinWait();
-            }
+            Await.await(60, () -> MemberState.LEADER == second.state());
             assertEquals(0, run("members", "remove", "1"), printed);
             assertEquals(1, run("members", "replace", "7", address(2)), printed);
             assertTrue(printed.contains("there is no member 7"), printed);

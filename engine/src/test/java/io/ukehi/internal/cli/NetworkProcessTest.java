@@ -3,6 +3,7 @@ package io.ukehi.internal.cli;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.CommonContext;
+import io.ukehi.Child;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.ClusterStatus;
 import io.ukehi.client.MemberStatus;
@@ -183,21 +184,9 @@ class NetworkProcessTest
     @Test
     void shouldHaveALeaderThatStaysWhenAFifthOfThePacketsIsLost() throws Exception
     {
-        Assumptions.assumeTrue(isThere("iptables"), "packets are lost by iptables, and there is none here");
+        Assumptions.assumeTrue(0 == Child.exitCodeOf("iptables", "--version"),
+            "packets are lost by iptables, and there is none here");
         watch("20 % loss", 3, 1, (network, leader) -> network.lose(0.2));
-    }
-
-    private static boolean isThere(final String program) throws InterruptedException
-    {
-        try
-        {
-            return 0 == new ProcessBuilder(program, "--version")
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD).start().waitFor();
-        }
-        catch (final IOException ex)
-        {
-            return false;
-        }
     }
 
     /** A node that was isolated and returns must not depose the leader. */

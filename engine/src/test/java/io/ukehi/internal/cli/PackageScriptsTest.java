@@ -1,13 +1,12 @@
 package io.ukehi.internal.cli;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ukehi.Child;
+import io.ukehi.Programs;
 import io.ukehi.Repository;
 import io.ukehi.example.Manual;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -35,7 +34,7 @@ class PackageScriptsTest
     @CsvSource({"exit 1, has not started again", "exec sleep 600, is still starting"})
     void shouldFinishAnUpgradeWhenTheMemberDoesNotStart(final String restart, final String warning) throws Exception
     {
-        assumeTrue(0 == new ProcessBuilder("sh", "-c", "command -v timeout").start().waitFor(), "needs timeout");
+        Programs.assumeInstalled("timeout");
         tool("adduser", "");
         tool("ukehi", "");
         tool("systemctl", "case $1 in *restart) " + restart + ";; esac");
@@ -43,9 +42,8 @@ class PackageScriptsTest
             .replace("/run/systemd/system", tools.toString()).replaceAll("timeout \\d+", "timeout 0.5");
         final ProcessBuilder builder = new ProcessBuilder("sh", "-c", script, "postinst", "configure", "0.0.9");
         builder.environment().merge("PATH", tools.toString(), (path, own) -> own + ":" + path);
-        final Process process = builder.redirectErrorStream(true).start();
-        final String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(0, process.waitFor(), said);
+        final String said = Child.run(0, builder);
+
         assertTrue(said.contains(warning), said);
     }
 }

@@ -1,6 +1,7 @@
 package io.ukehi.internal.log;
 
 import io.ukehi.Child;
+import io.ukehi.Programs;
 import io.ukehi.internal.os.Jvm;
 import io.ukehi.internal.storage.FileStorage;
 import org.junit.jupiter.api.Tag;
@@ -10,13 +11,11 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
  * System calls of a real process that fail from some moment on, by {@code strace}: it says so and ends, tells nobody of
@@ -46,7 +45,7 @@ class FailingDiskTest
     void shouldEndAndHoldWhatItToldWhenASystemCallFails(
         final String systemCall, final String error, final int when, final String message) throws Exception
     {
-        assumeTrue(hasStrace(), "strace is not installed, or may not trace");
+        Programs.assumeStrace();
         final Path data = directory.resolve("data");
         final List<String> strace = List.of("strace", "-D", "-f", "-qq", "-o", "/dev/null", "-e", "trace=" + systemCall,
             "-e", "inject=" + systemCall + ":error=" + error + ":when=" + when + "+");
@@ -58,18 +57,6 @@ class FailingDiskTest
         final String said = lines.getLast();
         assertTrue(said.startsWith("failed ") && said.contains(message), said);
         checkHolds(data, durable);
-    }
-
-    private static boolean hasStrace() throws InterruptedException
-    {
-        try
-        {
-            return 0 == new ProcessBuilder("strace", "-f", "-qq", "-o", "/dev/null", "true").start().waitFor();
-        }
-        catch (final IOException ex)
-        {
-            return false;
-        }
     }
 
     private static void checkHolds(final Path data, final long durable)

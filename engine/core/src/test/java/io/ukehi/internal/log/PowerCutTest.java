@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
+import static io.ukehi.Child.exitCodeOf;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -55,7 +56,7 @@ class PowerCutTest
     void makeFileSystem() throws Exception
     {
         assumeTrue("root".equals(System.getProperty("user.name")), "not root: cannot mount a file system");
-        assumeTrue(0 == run("sh", "-c", "command -v mkfs.ext4 && command -v xfs_io && command -v mount"),
+        assumeTrue(0 == exitCodeOf("sh", "-c", "command -v mkfs.ext4 && command -v xfs_io && command -v mount"),
             "mkfs.ext4 or xfs_io (package xfsprogs) is not installed");
         final Path image = directory.resolve("image");
         try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw"))
@@ -63,26 +64,18 @@ class PowerCutTest
             file.setLength(256L * 1024 * 1024);
         }
         mount = Files.createDirectory(directory.resolve("mount"));
-        assertEquals(0, run("mkfs.ext4", "-q", image.toString()));
-        assumeTrue(0 == run("mount", "-o", "loop", image.toString(), mount.toString()), "no loop mounts here");
+        assertEquals(0, exitCodeOf("mkfs.ext4", "-q", image.toString()));
+        assumeTrue(0 == exitCodeOf("mount", "-o", "loop", image.toString(), mount.toString()), "no loop mounts here");
     }
 
     @AfterEach
     void removeFileSystem() throws Exception
     {
         // A mount in use goes as soon as it is not: it would hold its loop device for as long as the machine runs.
-        if (null != mount && 0 != run("umount", mount.toString()))
+        if (null != mount && 0 != exitCodeOf("umount", mount.toString()))
         {
-            run("umount", "-l", mount.toString());
+            exitCodeOf("umount", "-l", mount.toString());
         }
-    }
-
-    private static int run(final String... command) throws IOException, InterruptedException
-    {
-        final Process process = new ProcessBuilder(command)
-            .redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
-        assertTrue(process.waitFor(60, TimeUnit.SECONDS), () -> "does not end: " + String.join(" ", command));
-        return process.exitValue();
     }
 
     @Test
@@ -94,8 +87,8 @@ class PowerCutTest
         for (int cut = 0; cut < CUTS; cut++)
         {
             durable = Math.max(durable, writeUntilPowerGoes(Durability.BATCH, 100 + random.nextInt(400)));
-            assertEquals(0, run("umount", mount.toString()));
-            assertEquals(0, run("mount", "-o", "loop", directory.resolve("image").toString(), mount.toString()));
+            assertEquals(0, exitCodeOf("umount", mount.toString()));
+            assertEquals(0, exitCodeOf("mount", "-o", "loop", directory.resolve("image").toString(), mount.toString()));
             torn += checkHolds(durable, 2);
         }
         System.out.printf("%d power cuts, %,d entries durable, %,d bytes of torn tails%n", CUTS, durable, torn);
@@ -189,7 +182,7 @@ class PowerCutTest
         try
         {
             // This file is only in the image: without the mount, the machine's own file system would be shut down.
-            assertEquals(0, run("xfs_io", "-x", "-c", "shutdown", mount.resolve("data").toString()));
+            assertEquals(0, exitCodeOf("xfs_io", "-x", "-c", "shutdown", mount.resolve("data").toString()));
         }
         catch (final IOException | InterruptedException ex)
         {

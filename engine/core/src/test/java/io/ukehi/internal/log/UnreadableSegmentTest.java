@@ -1,6 +1,7 @@
 package io.ukehi.internal.log;
 
 import io.ukehi.Child;
+import io.ukehi.Programs;
 import io.ukehi.internal.os.Jvm;
 import io.ukehi.internal.segment.SegmentFiles;
 import io.ukehi.internal.storage.FileStorage;
@@ -21,7 +22,6 @@ import java.util.List;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
  * Bytes that cannot be read are damage. Through a mapping they would end the process, so that each story is told in a
@@ -127,8 +127,7 @@ class UnreadableSegmentTest
     @Test
     void shouldActByThePolicyWhenTheDiskCannotReadASegmentAtAStart() throws Exception
     {
-        assumeTrue(0 == new ProcessBuilder("sh", "-c", "strace -f -qq -o /dev/null true").start().waitFor(),
-            "strace is not installed, or may not trace");
+        Programs.assumeStrace();
         final List<String> said = tell("start", "strace", "-D", "-f", "-qq", "-o", "/dev/null",
             "-P", directory.toRealPath().resolve(SECOND).toString(),
             "-e", "trace=pread64", "-e", "inject=pread64:error=EIO");

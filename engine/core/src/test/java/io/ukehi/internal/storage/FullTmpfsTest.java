@@ -1,12 +1,12 @@
 package io.ukehi.internal.storage;
 
+import static io.ukehi.Child.exitCodeOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ukehi.log.StorageFullException;
 import java.nio.file.Path;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -25,31 +25,24 @@ class FullTmpfsTest
     @TempDir
     private Path mount;
 
-    private static int run(final String... command) throws Exception
-    {
-        // The shell gives an exit code even if the program is missing.
-        return new ProcessBuilder(Stream.concat(Stream.of("sh", "-c", "\"$@\"", "sh"), Stream.of(command)).toList())
-            .redirectError(ProcessBuilder.Redirect.DISCARD).start().waitFor();
-    }
-
     @ParameterizedTest
     @EnumSource(names = {"STAGED", "SHARED", "SHARED_UNSYNCED"})
     void shouldRefuseASegmentWhereverTheRoomEnds(final Storage.Mapping mapping) throws Exception
     {
-        assumeTrue(0 == run("mount", "-t", "tmpfs", "-o", "size=128k", "tmpfs", mount.toString()), "cannot mount");
+        assumeTrue(0 == exitCodeOf("mount", "-t", "tmpfs", "-o", "size=128k", "tmpfs", mount.toString()), "cannot mount");
         try (FileStorage storage = FileStorage.open(mount); StorageFile file = storage.create("a", LENGTH, mapping))
         {
             for (int kib = 256; kib < 2 * LENGTH / 1024; kib += 128)
             {
-                assertEquals(0, run("mount", "-o", "remount,size=" + kib + "k", mount.toString()));
+                assertEquals(0, exitCodeOf("mount", "-o", "remount,size=" + kib + "k", mount.toString()));
                 assertThrows(StorageFullException.class, () -> allocate(file));
             }
-            assertEquals(0, run("mount", "-o", "remount,size=4m", mount.toString()));
+            assertEquals(0, exitCodeOf("mount", "-o", "remount,size=4m", mount.toString()));
             allocate(file);
         }
         finally
         {
-            run("umount", "-l", mount.toString());
+            exitCodeOf("umount", "-l", mount.toString());
         }
     }
 

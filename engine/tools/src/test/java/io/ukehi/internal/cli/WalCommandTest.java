@@ -1,5 +1,6 @@
 package io.ukehi.internal.cli;
 
+import io.ukehi.Directories;
 import io.ukehi.internal.inspect.WalReader;
 import io.ukehi.internal.inspect.WalReport;
 import io.ukehi.internal.log.AddressFile;
@@ -240,7 +241,7 @@ class WalCommandTest
                 "--policy", name);
             assertEquals(before, contents(directory));
             final Path copy = root.resolve(command);
-            copy(directory, copy);
+            Directories.copy(directory, copy);
             try (FileStorage storage = FileStorage.open(copy))
             {
                 final SegmentedLog log = SegmentedLog.open(storage, new LogConfig().segmentLength(SEGMENT_LENGTH)
@@ -279,25 +280,13 @@ class WalCommandTest
     @ValueSource(strings = {"v1", "v2", "v1-then-v2"})
     void shouldSayThatANodeStartsOnOlderDirectories(final String name) throws IOException
     {
-        copy(resource(name), target);
+        Directories.copy(resource(name), target);
         for (final String policy : new String[]{"refuse", "truncate", "alert"})
         {
             final String text = run(0, "wal", "verify", target.toString(), "--policy", policy);
             assertTrue(text.contains("start with entries 1 to 60"), text);
         }
         assertEquals(contents(resource(name)), contents(target));
-    }
-
-    private static void copy(final Path source, final Path copy) throws IOException
-    {
-        Files.createDirectories(copy);
-        try (Stream<Path> files = Files.list(source))
-        {
-            for (final Path file : files.toList())
-            {
-                Files.copy(file, copy.resolve(file.getFileName()));
-            }
-        }
     }
 
     /** Name and checksum of each file. */

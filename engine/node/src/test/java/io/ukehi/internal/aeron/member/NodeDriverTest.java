@@ -1,5 +1,6 @@
 package io.ukehi.internal.aeron.member;
 
+import static io.ukehi.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -17,8 +18,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.BusySpinIdleStrategy;
@@ -37,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class NodeDriverTest
 {
+    private static final long WAIT_S = 60;
     private static final long HOUR_NS = 3_600_000_000_000L;
 
     @TempDir
@@ -73,21 +73,13 @@ class NodeDriverTest
         driver = launchDriver();
         open(true);
         driver.close();
-        await(() ->
+        await(WAIT_S, () ->
         {
             aeron.doWork(nowNs);
             return !aeron.isOpen();
         });
         assertEquals(1, errors.size());
         assertTrue(errors.get(0).getMessage().startsWith("the media driver is gone"), errors.get(0)::toString);
-    }
-
-    private static void await(final BooleanSupplier condition)
-    {
-        while (!condition.getAsBoolean())
-        {
-            LockSupport.parkNanos(1_000_000);
-        }
     }
 
     @AfterEach
@@ -118,7 +110,7 @@ class NodeDriverTest
         open(settings);
         isFailing = true;
         final NetworkException thrown = assertThrows(
-            NetworkException.class, () -> await(() -> aeron.doWork(nowNs) < 0));
+            NetworkException.class, () -> await(WAIT_S, () -> aeron.doWork(nowNs) < 0));
         assertEquals(fault, thrown.getCause());
     }
 
@@ -175,7 +167,7 @@ class NodeDriverTest
         assertEquals(0, aeron.doWork(nowNs));
         assertFalse(aeron.isOpen());
         driver = launchDriver();
-        await(() ->
+        await(WAIT_S, () ->
         {
             nowNs += NodeDriver.ATTEMPT_INTERVAL_NS / 1_000;
             aeron.doWork(nowNs);
@@ -192,7 +184,7 @@ class NodeDriverTest
         aeron.doWork(System.nanoTime());
         final File files = directory.resolve("driver").toFile();
         IoUtil.delete(files, false);
-        await(() ->
+        await(WAIT_S, () ->
         {
             aeron.doWork(System.nanoTime());
             return files.exists();
