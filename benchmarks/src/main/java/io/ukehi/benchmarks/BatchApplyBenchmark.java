@@ -2,12 +2,8 @@ package io.ukehi.benchmarks;
 
 import io.ukehi.kv.KvCodec;
 import io.ukehi.kv.KvStateMachine;
-import io.ukehi.statemachine.CommandHeader;
-import io.ukehi.statemachine.Reply;
-import io.ukehi.statemachine.StateMachine;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.agrona.DirectBuffer;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
@@ -64,7 +60,7 @@ public class BatchApplyBenchmark
         {
             case "kv" -> new KvStateMachine();
             case "table" -> new Transfers();
-            default -> new Echo();
+            default -> (header, buffer, offset, length, reply) -> reply.put(buffer, offset, length);
         }).start();
         sole.lead();
         sessionId = sole.open(CLIENT_ID);
@@ -131,16 +127,5 @@ public class BatchApplyBenchmark
             sole.replica().doWork();
         }
         return sole.committed();
-    }
-
-    private static final class Echo implements StateMachine
-    {
-        @Override
-        public void onCommand(
-            final CommandHeader header, final DirectBuffer buffer, final int offset, final int length,
-            final Reply reply)
-        {
-            reply.put(buffer, offset, length);
-        }
     }
 }

@@ -16,9 +16,6 @@ import io.ukehi.log.Durability;
 import io.ukehi.node.DriverMode;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;
-import io.ukehi.statemachine.CommandHeader;
-import io.ukehi.statemachine.Reply;
-import io.ukehi.statemachine.StateMachine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,7 +85,7 @@ public class CommandRoundTripBenchmark
             .driverMode(DriverMode.EXTERNAL)
             .aeronDirectoryName(driver.aeronDirectoryName())
             .useAgentInvoker(true)
-            .stateMachine(new Echo()));
+            .stateMachine((header, buffer, offset, length, reply) -> reply.put(buffer, offset, length)));
         aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName()));
         client = UkehiClient.open(new ClientContext()
             .aeron(aeron)
@@ -144,20 +141,5 @@ public class CommandRoundTripBenchmark
             throw new IllegalStateException("not committed: " + outcome + " " + code);
         }
         committed++;
-    }
-
-    /** Answers with the command. */
-    private static final class Echo implements StateMachine
-    {
-        @Override
-        public void onCommand(
-            final CommandHeader header,
-            final DirectBuffer buffer,
-            final int offset,
-            final int length,
-            final Reply reply)
-        {
-            reply.put(buffer, offset, length);
-        }
     }
 }

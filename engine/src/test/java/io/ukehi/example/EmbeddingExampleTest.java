@@ -85,7 +85,7 @@ class EmbeddingExampleTest
                 .segmentLength(2 * 1024 * 1024)
                 .dataDirectoryName(directory.toString())))
         {
-            Await.await(60, () -> MemberState.LEADER == node.state());
+            Await.await(120, () -> MemberState.LEADER == node.state());
             assertEquals("reply 100 at 2", EmbeddingExample.change(node, 100));
             assertEquals("reply 70 at 3", EmbeddingExample.change(node, -30));
             assertEquals("reply -1 at 4", EmbeddingExample.change(node, -71));

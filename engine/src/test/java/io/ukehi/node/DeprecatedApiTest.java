@@ -16,6 +16,7 @@ import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.codecs.client.QueryCode;
+import io.ukehi.internal.os.DirectBuffers;
 import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvCodec;
 import io.ukehi.raft.AdminOutcome;
@@ -33,7 +34,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToIntFunction;
 import org.agrona.CloseHelper;
-import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -78,18 +78,12 @@ class DeprecatedApiTest
         return new ClientContext().embeddedDriver(true).endpoints("1=" + node.context().ownAddress().clientEndpoint());
     }
 
-    private static byte[] bytes(final DirectBuffer buffer, final int offset, final int length)
-    {
-        final byte[] bytes = new byte[length];
-        buffer.getBytes(offset, bytes);
-        return bytes;
-    }
-
     private static void assertReads(final ReadConsistency consistency, final ToIntFunction<MutableDirectBuffer> read)
     {
         final MutableDirectBuffer answer = new ExpandableArrayBuffer();
         final int length = read.applyAsInt(answer);
-        assertArrayEquals(client.read(consistency, bytes(GET, 0, LENGTH)), bytes(answer, 0, length));
+        assertArrayEquals(client.read(consistency, DirectBuffers.copyOf(GET, 0, LENGTH)),
+            DirectBuffers.copyOf(answer, 0, length));
     }
 
     private static void assertSameAnswer(final AdminOutcome outcome, final AdminCode code)
@@ -167,7 +161,7 @@ class DeprecatedApiTest
             client.poll(
                 (commandId, outcome, code, index, token, buffer, offset, length) -> {},
                 (queryId, code, memberId, index, buffer, offset, length) ->
-                answers.put(queryId, bytes(buffer, offset, length)));
+                answers.put(queryId, DirectBuffers.copyOf(buffer, offset, length)));
             return answers.containsKey(id) && answers.containsKey(oldId);
         });
         assertTrue(answers.get(id).length > 0);

@@ -14,7 +14,6 @@ import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.statemachine.SnapshotTask;
-import io.ukehi.statemachine.StateMachine;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -43,10 +42,9 @@ class DifferentRulesTest
     private long checkIntervalNs = new NodeContext().checkIntervalNs();
 
     /** Counts by as much as its version says. */
-    private static class Machine implements StateMachine
+    private static class Machine extends CounterProcess.Counter
     {
         private long rules;
-        private long count;
 
         Machine(final int version)
         {
@@ -59,35 +57,6 @@ class DifferentRulesTest
             final Reply reply)
         {
             count += rules;
-        }
-
-        @Override
-        public boolean onQuery(
-            final long index, final DirectBuffer buffer, final int offset, final int length, final Reply reply)
-        {
-            reply.buffer(Long.BYTES).putLong(0, count);
-            reply.length(Long.BYTES);
-            return true;
-        }
-
-        @Override
-        public SnapshotTask onTakeSnapshot()
-        {
-            final UnsafeBuffer frozen = new UnsafeBuffer(new byte[Long.BYTES]);
-            frozen.putLong(0, count);
-            return writer -> writer.write(frozen, 0, Long.BYTES);
-        }
-
-        @Override
-        public boolean isAppliedDuringSnapshot()
-        {
-            return true;
-        }
-
-        @Override
-        public SnapshotLoader onLoadSnapshot()
-        {
-            return (buffer, offset, length) -> count = buffer.getLong(offset);
         }
 
         @Override

@@ -1,6 +1,7 @@
 package io.ukehi.node;
 
 import io.ukehi.Await;
+import io.ukehi.Directories;
 import io.ukehi.client.AsyncClient;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.ClientTimeoutException;
@@ -40,7 +41,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 import static io.ukehi.Await.polling;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -244,13 +244,7 @@ class KeysAndNamesTest
         {
             client.request(1, bytes("a"));
             cluster.stop(1);
-            try (Stream<Path> files = Files.walk(data))
-            {
-                for (final Path file : files.toList())
-                {
-                    Files.copy(file, earlier.resolve(data.relativize(file)));
-                }
-            }
+            Directories.copy(data, earlier);
             cluster.start(1);
             client.request(2, bytes("lost"));
             cluster.stop(1);

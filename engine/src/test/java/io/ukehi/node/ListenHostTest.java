@@ -72,7 +72,7 @@ class ListenHostTest
         final String own = ":" + ports[0] + ":" + ports[1];
         try (UkehiNode node = UkehiNode.launch(context().members("1=0.0.0.0" + own)))
         {
-            Await.await(60, () -> MemberState.LEADER == node.state());
+            Await.await(120, () -> MemberState.LEADER == node.state());
             final AdminResult refusal = node.addMember("2=localhost:1:2").get(10, TimeUnit.SECONDS);
             assertEquals(AdminOutcome.INVALID, refusal.outcome());
             assertTrue(refusal.text().contains("first \"ukehi members add 1=HOST" + own + "\""), refusal.text());

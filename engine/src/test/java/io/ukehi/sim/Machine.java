@@ -348,11 +348,6 @@ final class Machine
         }
 
         @Override
-        public void onRecovered()
-        {
-        }
-
-        @Override
         public void onCommitted(
             final EntryHeader header,
             final DirectBuffer reply,
@@ -375,16 +370,6 @@ final class Machine
         {
             Violation.check(QueryCode.ANSWERED != code || index >= leastIndex,
                 "a read shows all that was acknowledged before it", address, leastIndex);
-        }
-
-        @Override
-        public void onSuperseded(final long sessionId, final long correlationId)
-        {
-        }
-
-        @Override
-        public void onAbandoned(final long sessionId, final long correlationId)
-        {
         }
 
         @Override

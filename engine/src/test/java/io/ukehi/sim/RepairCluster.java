@@ -288,19 +288,9 @@ final class RepairCluster
     private final class Listener implements ReplicaListener
     {
         @Override
-        public void onRoleChange(final Role role, final long term, final int leaderId)
-        {
-        }
-
-        @Override
         public void onRefused(final int fromId, final String reason)
         {
             throw new AssertionError("correct members refuse nothing of one another: " + reason);
-        }
-
-        @Override
-        public void onRecovered()
-        {
         }
 
         @Override
@@ -315,16 +305,6 @@ final class RepairCluster
             {
                 acknowledged.add(header.correlationId());
             }
-        }
-
-        @Override
-        public void onSuperseded(final long sessionId, final long correlationId)
-        {
-        }
-
-        @Override
-        public void onAbandoned(final long sessionId, final long correlationId)
-        {
         }
 
         @Override

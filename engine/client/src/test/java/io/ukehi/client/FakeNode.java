@@ -42,6 +42,7 @@ import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.codecs.client.StreamDataEncoder;
 import io.ukehi.codecs.client.SubscribeDecoder;
 import io.ukehi.internal.aeron.stream.MessageSeal;
+import io.ukehi.internal.os.DirectBuffers;
 import io.ukehi.internal.shm.DriverCounters;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;
@@ -226,8 +227,7 @@ public final class FakeNode implements AutoCloseable
         final int offset,
         final int length)
     {
-        final byte[] answer = new byte[length];
-        bytes.getBytes(offset, answer);
+        final byte[] answer = DirectBuffers.copyOf(bytes, offset, length);
         final int from = putReply(correlationId, code, index, token, length);
         buffer.putBytes(from, answer);
         send(BitUtil.align(from + length, Long.BYTES));
@@ -241,8 +241,7 @@ public final class FakeNode implements AutoCloseable
         final int offset,
         final int length)
     {
-        final byte[] answer = new byte[length];
-        bytes.getBytes(offset, answer);
+        final byte[] answer = DirectBuffers.copyOf(bytes, offset, length);
         final QueryReplyEncoder queryReply = new QueryReplyEncoder();
         queryReply.wrapAndApplyHeader(buffer, 0, headerEncoder)
             .groupId(groupId).clusterId(clusterId).clientId(clientId).correlationId(correlationId)
@@ -306,9 +305,7 @@ public final class FakeNode implements AutoCloseable
         keepAlive.wrapAndApplyHeader(message, 0, new MessageHeaderEncoder())
             .groupId(groupId).clusterId(clusterId).clientId(clientId);
         new MessageSeal().seal(message, 0, keepAlive.limit());
-        final byte[] bytes = new byte[keepAlive.limit()];
-        message.getBytes(0, bytes);
-        return bytes;
+        return DirectBuffers.copyOf(message, 0, keepAlive.limit());
     }
 
     /** Channel and stream that the client has named. */

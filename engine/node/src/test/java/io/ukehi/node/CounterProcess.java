@@ -33,11 +33,11 @@ final class CounterProcess
     /** Length of a command that sends messages. */
     static final int PUSH_LENGTH = Long.BYTES + Integer.BYTES;
 
-    private static final class Counter implements StateMachine
+    static class Counter implements StateMachine
     {
         private final UnsafeBuffer message = new UnsafeBuffer(new byte[Long.BYTES]);
         private Services services;
-        private long count;
+        long count;
 
         @Override
         public void onStart(final Services newServices)

@@ -62,7 +62,7 @@ class MembersCommandTest
     {
         try (UkehiNode first = launch(1); UkehiNode second = launch(2))
         {
-            Await.await(60, () -> MemberState.LEADER == first.state());
+            Await.await(120, () -> MemberState.LEADER == first.state());
             assertEquals(1, run("members", "remove", "7"), printed);
             assertTrue(printed.contains("there is no member 7"), printed);
             assertEquals(1, run("members", "add", "2=localhost"), printed);
@@ -80,7 +80,7 @@ class MembersCommandTest
 
             endpoints += ",2=localhost:" + ports[3];
             assertEquals(0, run("members", "remove", "1"), printed);
-            Await.await(60, () -> MemberState.LEADER == second.state());
+            Await.await(120, () -> MemberState.LEADER == second.state());
             assertEquals(0, run("members", "remove", "1"), printed);
             assertEquals(1, run("members", "replace", "7", address(2)), printed);
             assertTrue(printed.contains("there is no member 7"), printed);

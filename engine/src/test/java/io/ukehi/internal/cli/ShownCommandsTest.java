@@ -1,5 +1,6 @@
 package io.ukehi.internal.cli;
 
+import io.ukehi.Directories;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.example.Manual;
@@ -29,7 +30,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -133,13 +133,7 @@ class ShownCommandsTest
     private String copyOf(final int id) throws IOException
     {
         final Path copy = Files.createTempDirectory(root, "copy");
-        try (Stream<Path> files = Files.list(root.resolve("stopped-" + id)))
-        {
-            for (final Path file : files.toList())
-            {
-                Files.copy(file, copy.resolve(file.getFileName()));
-            }
-        }
+        Directories.copy(root.resolve("stopped-" + id), copy);
         return copy.toString();
     }
 

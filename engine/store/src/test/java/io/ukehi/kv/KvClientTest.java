@@ -13,8 +13,6 @@ import io.ukehi.client.OutcomeUnknownException;
 import io.ukehi.client.UkehiClientException;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
-import io.ukehi.statemachine.CommandHeader;
-import io.ukehi.statemachine.Reply;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Random;
@@ -25,8 +23,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
-import org.agrona.MutableDirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -42,18 +38,14 @@ class KvClientTest
     private KvClient kv;
 
     /** Applies each command at once, as a cluster of one would. */
-    private static final class Applier implements FakeNode.CommandHandler, CommandHeader, Reply
+    private static final class Applier implements FakeNode.CommandHandler
     {
-        private final KvStateMachine store = new KvStateMachine(8 * 1024 * 1024);
-        private final UnsafeBuffer replyBuffer = new UnsafeBuffer(new byte[KvCodec.MAX_REPLY_LENGTH]);
-        private long index;
-        private int replyLength;
-        private int rulesVersion;
+        private final KvHarness harness = new KvHarness(8 * 1024 * 1024);
 
-        @Override
-        public int rulesVersion()
+        Applier()
         {
-            return rulesVersion;
+            harness.session = 0;
+            harness.rulesVersion = 0;
         }
 
         @Override
@@ -64,10 +56,9 @@ class KvClientTest
             final int offset,
             final int length)
         {
-            index++;
-            replyLength = 0;
-            store.onCommand(this, buffer, offset, length, this);
-            node.reply(correlationId, ReplyCode.COMMITTED, index, 0, replyBuffer, 0, replyLength);
+            harness.apply(buffer, offset, length);
+            node.reply(
+                correlationId, ReplyCode.COMMITTED, harness.index(), 0, harness.replyBuffer, 0, harness.length());
         }
 
         void onQuery(
@@ -77,63 +68,9 @@ class KvClientTest
             final int offset,
             final int length)
         {
-            replyLength = 0;
-            store.onQuery(index, buffer, offset, length, this);
-            node.answer(correlationId, QueryCode.ANSWERED, index, replyBuffer, 0, replyLength);
-        }
-
-        @Override
-        public long index()
-        {
-            return index;
-        }
-
-        @Override
-        public long term()
-        {
-            return 1;
-        }
-
-        @Override
-        public long fencingToken()
-        {
-            return 1;
-        }
-
-        @Override
-        public long clusterTimeNs()
-        {
-            return 0;
-        }
-
-        @Override
-        public long sessionId()
-        {
-            return 0;
-        }
-
-        @Override
-        public long correlationId()
-        {
-            return 0;
-        }
-
-        @Override
-        public MutableDirectBuffer buffer(final int capacity)
-        {
-            return replyBuffer;
-        }
-
-        @Override
-        public int length()
-        {
-            return replyLength;
-        }
-
-        @Override
-        public void length(final int length)
-        {
-            replyLength = length;
+            harness.length(0);
+            harness.store.onQuery(harness.index(), buffer, offset, length, harness);
+            node.answer(correlationId, QueryCode.ANSWERED, harness.index(), harness.replyBuffer, 0, harness.length());
         }
     }
 
@@ -153,7 +90,7 @@ class KvClientTest
     void close()
     {
         cluster.close();
-        applier.store.onStop();
+        applier.harness.store.onStop();
     }
 
     private static byte[] bytes(final String text)
@@ -281,7 +218,7 @@ class KvClientTest
     @Test
     void shouldCommitATransactionAndTellWhatItHasRead()
     {
-        applier.rulesVersion = 1;
+        applier.harness.rulesVersion = 1;
         kv.put("alice", "100");
         final KvTransactionResult paid = kv.commit(new KvTransaction()
             .ifValue("alice", "100").ifAbsent("payment").put("payment", "30").put("alice", "70").get("bob"));

@@ -2,6 +2,7 @@ package io.ukehi.kv;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import io.ukehi.internal.os.DirectBuffers;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.Services;
@@ -18,7 +19,7 @@ final class KvHarness implements CommandHeader, Reply, Services
     private final UnsafeBuffer keyBuffer = new UnsafeBuffer(0, 0);
     private final UnsafeBuffer valueBuffer = new UnsafeBuffer(0, 0);
     private final UnsafeBuffer otherBuffer = new UnsafeBuffer(0, 0);
-    private final UnsafeBuffer replyBuffer = new UnsafeBuffer(new byte[KvCodec.MAX_REPLY_LENGTH]);
+    final UnsafeBuffer replyBuffer = new UnsafeBuffer(new byte[KvCodec.MAX_REPLY_LENGTH]);
     private int replyLength;
     long session = 1;
     long clusterTimeNs = 0;
@@ -156,9 +157,14 @@ final class KvHarness implements CommandHeader, Reply, Services
     /** Applies the first bytes of {@link #command}, and gives the status of the reply. */
     int apply(final int length)
     {
+        return apply(command, 0, length);
+    }
+
+    int apply(final DirectBuffer buffer, final int offset, final int length)
+    {
         index++;
         replyLength = 0;
-        store.onCommand(this, command, 0, length, this);
+        store.onCommand(this, buffer, offset, length, this);
         if (!reply.wrap(replyBuffer, 0, replyLength))
         {
             throw new AssertionError("the reply is not whole: " + replyLength);
@@ -168,16 +174,12 @@ final class KvHarness implements CommandHeader, Reply, Services
 
     byte[] value()
     {
-        final byte[] bytes = new byte[reply.valueLength()];
-        reply.buffer().getBytes(reply.valueOffset(), bytes);
-        return bytes;
+        return DirectBuffers.copyOf(reply.buffer(), reply.valueOffset(), reply.valueLength());
     }
 
     byte[] key()
     {
-        final byte[] bytes = new byte[reply.keyLength()];
-        reply.buffer().getBytes(reply.keyOffset(), bytes);
-        return bytes;
+        return DirectBuffers.copyOf(reply.buffer(), reply.keyOffset(), reply.keyLength());
     }
 
     int replyLength()

@@ -2,13 +2,11 @@ package io.ukehi.kv;
 
 import io.ukehi.internal.table.TreeRecord;
 import io.ukehi.internal.table.TreeVerifier;
+import io.ukehi.statemachine.KeptRecords;
 import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.statemachine.SnapshotTask;
-import io.ukehi.statemachine.SnapshotWriter;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,33 +21,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /** A snapshot has the state at its beginning, even if the store changes while the snapshot is written. */
 class KvSnapshotTest
 {
-    /** Keeps records; has room for some at a time. */
-    private static final class Records implements SnapshotWriter
-    {
-        final List<byte[]> records = new ArrayList<>();
-        private int room;
-
-        boolean write(final SnapshotTask task, final int records)
-        {
-            room = records;
-            return task.doWork(this);
-        }
-
-        @Override
-        public boolean write(final DirectBuffer buffer, final int offset, final int length)
-        {
-            if (0 == room)
-            {
-                return false;
-            }
-            room--;
-            final byte[] record = new byte[length];
-            buffer.getBytes(offset, record);
-            records.add(record);
-            return true;
-        }
-    }
-
     private static void step(final KvHarness kv, final Random random, final int keys)
     {
         final byte[] key = ("key-" + random.nextInt(keys)).getBytes(US_ASCII);
@@ -102,12 +73,12 @@ class KvSnapshotTest
             final long digest = kv.store.stateDigest();
             final long size = kv.store.size();
             final long usedBytes = kv.store.usedBytes();
-            final Records undisturbed = new Records();
+            final KeptRecords undisturbed = new KeptRecords();
             final SnapshotTask first = kv.store.onTakeSnapshot();
             assertTrue(undisturbed.write(first, Integer.MAX_VALUE));
             first.close();
 
-            final Records disturbed = new Records();
+            final KeptRecords disturbed = new KeptRecords();
             final SnapshotTask second = kv.store.onTakeSnapshot();
             while (!disturbed.write(second, 1 + random.nextInt(1 + keys / 4)))
             {
@@ -141,7 +112,7 @@ class KvSnapshotTest
             kv.put(("a" + i).getBytes(US_ASCII), new byte[1]);
         }
         kv.delete("z".getBytes(US_ASCII));
-        final Records records = new Records();
+        final KeptRecords records = new KeptRecords();
         int cycles = 1;
         while (!records.write(task, 10))
         {
@@ -164,7 +135,7 @@ class KvSnapshotTest
         for (int round = 0; round < 3; round++)
         {
             final SnapshotTask task = kv.store.onTakeSnapshot();
-            final Records records = new Records();
+            final KeptRecords records = new KeptRecords();
             for (int i = 0; i < 500; i++)
             {
                 kv.put(("key-" + i).getBytes(US_ASCII), new byte[500 - i]);
@@ -192,7 +163,7 @@ class KvSnapshotTest
     {
         final KvHarness kv = new KvHarness();
         kv.put("key".getBytes(US_ASCII), new byte[20]);
-        final Records records = new Records();
+        final KeptRecords records = new KeptRecords();
         assertTrue(records.write(kv.store.onTakeSnapshot(), 10));
         final byte[] record = records.records.getFirst();
         for (int bit = 0; bit < 8 * record.length; bit++)

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.fencing.FencingToken;
+import io.ukehi.internal.os.DirectBuffers;
 import io.ukehi.internal.raft.AckKind;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.EntryType;
@@ -82,8 +83,7 @@ class ForkTest
         other.append(EntryType.COMMAND, 2, FencingToken.of(2, 3), 0, new UnsafeBuffer(payload), 0, payload.length);
         final EntryCursor cursor = other.newCursor();
         other.read(3, 3, Integer.MAX_VALUE, cursor);
-        final byte[] frames = new byte[cursor.length()];
-        cursor.buffer().getBytes(cursor.offset(), frames);
+        final byte[] frames = DirectBuffers.copyOf(cursor.buffer(), cursor.offset(), cursor.length());
 
         solo.raft.step(append(2, 5, 1, 2, 1, 0, frames));
 
@@ -103,8 +103,7 @@ class ForkTest
         }
         final EntryCursor cursor = other.newCursor();
         other.read(3, 3, Integer.MAX_VALUE, cursor);
-        final byte[] frames = new byte[cursor.length()];
-        cursor.buffer().getBytes(cursor.offset(), frames);
+        final byte[] frames = DirectBuffers.copyOf(cursor.buffer(), cursor.offset(), cursor.length());
 
         solo.raft.step(append(2, 5, 1, 2, 1, 0, frames));
 
@@ -139,8 +138,7 @@ class ForkTest
         SoloRaft.write(other, term + 1);
         final EntryCursor cursor = other.newCursor();
         other.read(fromIndex, 3, Integer.MAX_VALUE, cursor);
-        final byte[] frames = new byte[cursor.length()];
-        cursor.buffer().getBytes(cursor.offset(), frames);
+        final byte[] frames = DirectBuffers.copyOf(cursor.buffer(), cursor.offset(), cursor.length());
         solo.raft.step(
             append(2, term + 1, 4 - fromIndex, fromIndex - 1, other.termAt(fromIndex - 1), commitIndex, frames));
         solo.cycle();

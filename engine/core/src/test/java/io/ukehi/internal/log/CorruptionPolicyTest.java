@@ -51,23 +51,7 @@ class CorruptionPolicyTest
         {
             hardState.store(TERM, 2);
         }
-        fill(harness);
-    }
-
-    private static void fill(final LogHarness log)
-    {
-        log.segmentLength = 8 * 1024;
-        log.open();
-        while (log.firstOfSegment(2) > log.history.lastIndex())
-        {
-            log.append(1);
-        }
-        for (int i = 0; i < 4; i++)
-        {
-            log.append(3);
-            log.sync();
-        }
-        log.log.abandon();
+        harness.fillThreeSegments();
     }
 
     private SimDisk damaged(final Consumer<SimDisk> damage)
@@ -314,7 +298,7 @@ class CorruptionPolicyTest
     {
         final SimDisk unsynced = new SimDisk();
         final LogHarness log = new LogHarness(unsynced, Durability.ASYNC).mapped(isMapped);
-        fill(log);
+        log.fillThreeSegments();
         final SplittableRandom random = new SplittableRandom(11);
         for (int i = 0; i < 200; i++)
         {
@@ -338,7 +322,7 @@ class CorruptionPolicyTest
     {
         final SimDisk unsynced = new SimDisk();
         final LogHarness log = new LogHarness(unsynced, Durability.ASYNC).mapped(isMapped);
-        fill(log);
+        log.fillThreeSegments();
         log.open();
         assertEquals(0, log.log.recovery().doubtfulTo());
         log.check();
@@ -354,7 +338,7 @@ class CorruptionPolicyTest
     {
         final LogHarness log = new LogHarness(new SimDisk(), Durability.ASYNC).mapped(isMapped);
         log.bootId = 0;
-        fill(log);
+        log.fillThreeSegments();
         assertEquals(DoubtFile.UNBOUNDED, log.open().log.recovery().doubtfulTo());
         log.check();
     }

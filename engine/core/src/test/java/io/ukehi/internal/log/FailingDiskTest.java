@@ -14,7 +14,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.nio.file.Path;
 import java.util.List;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
@@ -56,29 +55,10 @@ class FailingDiskTest
 
         final String said = lines.getLast();
         assertTrue(said.startsWith("failed ") && said.contains(message), said);
-        checkHolds(data, durable);
-    }
-
-    private static void checkHolds(final Path data, final long durable)
-    {
         try (FileStorage storage = FileStorage.open(data);
             SegmentedLog log = SegmentedLog.open(storage, PowerCutWorker.config(), System::nanoTime))
         {
-            assertTrue(log.lastIndex() >= durable,
-                () -> "entry " + durable + " was durable, the log ends with " + log.lastIndex());
-            final LogCursor cursor = new LogCursor();
-            long index = 1;
-            while (index <= log.lastIndex())
-            {
-                assertTrue(log.read(index, Long.MAX_VALUE, 64 * 1024, cursor) > 0);
-                while (cursor.next())
-                {
-                    final byte[] payload = new byte[cursor.payloadLength()];
-                    cursor.buffer().getBytes(cursor.payloadOffset(), payload);
-                    assertArrayEquals(PowerCutWorker.payload(index), payload);
-                    index++;
-                }
-            }
+            PowerCutWorker.assertHolds(log, durable);
         }
     }
 }

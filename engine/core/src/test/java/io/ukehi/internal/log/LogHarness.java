@@ -153,4 +153,21 @@ public final class LogHarness implements AutoCloseable
             log.close();
         }
     }
+
+    /** Writes three segments, of which the last holds some entries in batches of three, and does not close the log. */
+    void fillThreeSegments()
+    {
+        segmentLength = 8 * 1024;
+        open();
+        while (firstOfSegment(2) > history.lastIndex())
+        {
+            append(1);
+        }
+        for (int i = 0; i < 4; i++)
+        {
+            append(3);
+            sync();
+        }
+        log.abandon();
+    }
 }

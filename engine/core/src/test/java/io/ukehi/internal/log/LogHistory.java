@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.internal.checksum.Crc32c;
 import io.ukehi.internal.inspect.WalReader;
+import io.ukehi.internal.os.DirectBuffers;
 import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.internal.segment.WalEntry;
 import java.util.ArrayList;
@@ -52,8 +53,7 @@ public final class LogHistory
         while (reader.next())
         {
             final WalEntry entry = reader.entry();
-            final byte[] payload = new byte[entry.payload().capacity()];
-            entry.payload().getBytes(0, payload);
+            final byte[] payload = DirectBuffers.copyOf(entry.payload(), 0, entry.payload().capacity());
             entries.add(new Entry(entry.type(), entry.term(), entry.token(), entry.clusterTimeNs(), payload));
             lastTerm = entry.term();
         }
@@ -199,8 +199,7 @@ public final class LogHistory
         assertEquals(entry.token, cursor.token(), () -> "token of " + index);
         assertEquals(entry.timeNs, cursor.clusterTimeNs());
         assertEquals(entry.type, cursor.type());
-        final byte[] payload = new byte[cursor.payloadLength()];
-        cursor.buffer().getBytes(cursor.payloadOffset(), payload);
+        final byte[] payload = DirectBuffers.copyOf(cursor.buffer(), cursor.payloadOffset(), cursor.payloadLength());
         assertArrayEquals(entry.payload, payload, () -> "payload of " + index);
     }
 

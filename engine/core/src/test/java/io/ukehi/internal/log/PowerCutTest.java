@@ -26,7 +26,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 import static io.ukehi.Child.exitCodeOf;
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -195,23 +194,8 @@ class PowerCutTest
         try (FileStorage storage = FileStorage.open(mount.resolve("data"));
             SegmentedLog log = SegmentedLog.open(storage, PowerCutWorker.config().bootId(bootId), System::nanoTime))
         {
-            assertTrue(log.lastIndex() >= durable,
-                () -> "entry " + durable + " was durable, the log ends with " + log.lastIndex());
+            PowerCutWorker.assertHolds(log, durable);
             assertEquals(0, log.recovery().doubtfulTo());
-            final LogCursor cursor = new LogCursor();
-            long index = 1;
-            while (index <= log.lastIndex())
-            {
-                assertTrue(log.read(index, Long.MAX_VALUE, 64 * 1024, cursor) > 0);
-                while (cursor.next())
-                {
-                    assertEquals(index, cursor.index());
-                    final byte[] payload = new byte[cursor.payloadLength()];
-                    cursor.buffer().getBytes(cursor.payloadOffset(), payload);
-                    assertArrayEquals(PowerCutWorker.payload(index), payload);
-                    index++;
-                }
-            }
             return log.recovery().tornBytes();
         }
     }

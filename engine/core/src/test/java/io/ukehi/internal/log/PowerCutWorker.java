@@ -1,11 +1,16 @@
 package io.ukehi.internal.log;
 
+import io.ukehi.internal.os.DirectBuffers;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.log.Durability;
 import io.ukehi.log.StorageException;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * A process that appends to a log on a real file system until the file system is taken away, and prints which index it
@@ -31,6 +36,26 @@ final class PowerCutWorker
         final byte[] payload = new byte[random.nextInt(600)];
         random.nextBytes(payload);
         return payload;
+    }
+
+    /** Fails unless a log has all entries that were told to be durable, and each entry as it was written. */
+    static void assertHolds(final SegmentedLog log, final long durable)
+    {
+        assertTrue(log.lastIndex() >= durable,
+            () -> "entry " + durable + " was durable, the log ends with " + log.lastIndex());
+        final LogCursor cursor = new LogCursor();
+        long index = 1;
+        while (index <= log.lastIndex())
+        {
+            assertTrue(log.read(index, Long.MAX_VALUE, 64 * 1024, cursor) > 0);
+            while (cursor.next())
+            {
+                assertEquals(index, cursor.index());
+                assertArrayEquals(payload(index),
+                    DirectBuffers.copyOf(cursor.buffer(), cursor.payloadOffset(), cursor.payloadLength()));
+                index++;
+            }
+        }
     }
 
     /**

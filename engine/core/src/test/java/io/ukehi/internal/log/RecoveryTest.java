@@ -29,18 +29,7 @@ abstract class RecoveryTest
     @BeforeEach
     void fill()
     {
-        harness.segmentLength = 8 * 1024;
-        harness.open();
-        while (harness.firstOfSegment(2) > harness.history.lastIndex())
-        {
-            harness.append(1);
-        }
-        for (int i = 0; i < 4; i++)
-        {
-            harness.append(3);
-            harness.sync();
-        }
-        harness.log.abandon();
+        harness.fillThreeSegments();
         end = endOf(THIRD);
     }
 

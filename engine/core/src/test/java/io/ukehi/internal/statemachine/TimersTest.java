@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
+import io.ukehi.statemachine.KeptRecords;
 import io.ukehi.statemachine.Services;
 import io.ukehi.statemachine.SnapshotTask;
-import io.ukehi.statemachine.SnapshotWriter;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,28 +32,7 @@ class TimersTest
     /** Deadlines by id. */
     private final TreeMap<Long, Long> model = new TreeMap<>();
     private final TreeSet<Timer> order = new TreeSet<>();
-    private final Records records = new Records();
-
-    /** Keeps records; has room for some at a time. */
-    private static final class Records implements SnapshotWriter
-    {
-        private final List<byte[]> records = new ArrayList<>();
-        private int room;
-
-        @Override
-        public boolean write(final DirectBuffer buffer, final int offset, final int length)
-        {
-            if (0 == room)
-            {
-                return false;
-            }
-            room--;
-            final byte[] record = new byte[length];
-            buffer.getBytes(offset, record);
-            records.add(record);
-            return true;
-        }
-    }
+    private final KeptRecords records = new KeptRecords();
 
     /** A timer by its place in the order in which timers fire. */
     private record Timer(long deadlineNs, long id) implements Comparable<Timer>

@@ -3,53 +3,20 @@ package io.ukehi.internal.transport;
 import static io.ukehi.internal.transport.ClientFrontendHarness.NODE_ID;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.aeron.driver.MediaDriver;
 import io.ukehi.codecs.client.AdminOperation;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What clients are told of the cluster that a node belongs to, and whom a node serves before one has begun. */
-class ClientFrontendClusterTest
+class ClientFrontendClusterTest extends FrontendTest
 {
     private static final long IDENTITY = 0xABCDEF;
-    private static MediaDriver driver;
-
-    private ClientFrontendHarness harness;
-
-    @BeforeAll
-    static void launch()
-    {
-        driver = ClientFrontendHarness.launchDriver();
-    }
-
-    @AfterAll
-    static void stop()
-    {
-        driver.close();
-    }
 
     @BeforeEach
-    void open()
+    void lead()
     {
-        harness = new ClientFrontendHarness(driver);
         harness.frontend.onLeader(3, NODE_ID, true, false);
-    }
-
-    @AfterEach
-    void close()
-    {
-        harness.close();
-    }
-
-    private void shouldHear(final ClientProbe probe, final String... lines)
-    {
-        harness.await(() -> probe.heard.size() >= lines.length);
-        assertEquals(List.of(lines), probe.heard);
-        probe.heard.clear();
     }
 
     @Test

@@ -449,14 +449,7 @@ class WalCommandTest
         {
             files.sorted(Comparator.reverseOrder()).forEach(WalCommandTest::delete);
         }
-        Files.createDirectory(directory);
-        try (Stream<Path> files = Files.list(resource(name)))
-        {
-            for (final Path file : files.toList())
-            {
-                Files.copy(file, directory.resolve(file.getFileName().toString()));
-            }
-        }
+        Directories.copy(resource(name), directory);
     }
 
     private static void delete(final Path path)
