@@ -6,13 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.LocalMembers;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.checksum.XxHash64;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.kv.KvClient;
-import io.ukehi.kv.KvStateMachine;
-import io.ukehi.node.NodeContext;
 import io.ukehi.node.NodeCounters;
 import io.ukehi.node.UkehiGroups;
 import io.ukehi.node.UkehiNode;
@@ -20,7 +19,6 @@ import io.ukehi.partition.ConsistentHashRing;
 import io.ukehi.partition.GroupClients;
 import io.ukehi.partition.RingMove;
 import io.ukehi.partition.RingNode;
-import io.ukehi.raft.MemberState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -145,20 +143,10 @@ class PartitioningExampleTest
     private static UkehiNode launch(final Path directory, final String name, final Map<String, String> endpoints)
         throws Exception
     {
-        final int[] ports = FreePorts.pick(2);
-        endpoints.put(name, "1=localhost:" + ports[1]);
-        final UkehiNode node = UkehiNode.launch(new NodeContext()
-            .memberId(1)
-            .members("1=localhost:" + ports[0] + ":" + ports[1])
-            .aeronDirectoryName(directory.resolve("driver-" + name).toString())
-            .segmentLength(2 * 1024 * 1024)
-            .dataDirectoryName(directory.resolve(name).toString())
-            .stateMachine(new KvStateMachine()));
-        while (MemberState.LEADER != node.state())
-        {
-            Thread.onSpinWait();
-        }
-        return node;
+        final LocalMembers local = new LocalMembers(1);
+        endpoints.put(name, local.endpoints());
+        return LocalMembers.lead(local.context(1, directory.resolve(name))
+            .aeronDirectoryName(directory.resolve("driver-" + name).toString()));
     }
 
     /** Asked alone, a cluster has the keys that the ring gives it and no others. */

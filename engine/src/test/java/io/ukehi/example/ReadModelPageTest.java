@@ -4,13 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.Await;
+import io.ukehi.LocalMembers;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
-import io.ukehi.internal.os.FreePorts;
 import io.ukehi.kv.KvClient;
-import io.ukehi.kv.KvStateMachine;
 import io.ukehi.kv.KvTransaction;
-import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -89,15 +87,9 @@ class ReadModelPageTest
     @ValueSource(ints = {2, 3})
     void shouldFollowThePricesThoughItIsStartedAgain(final int seed) throws Exception
     {
-        final int[] ports = FreePorts.pick(2);
         final Map<String, Long> prices = new TreeMap<>();
         final Random random = new Random(seed);
-        try (UkehiNode node = UkehiNode.launch(new NodeContext()
-                .memberId(1)
-                .members("1=localhost:" + ports[0] + ":" + ports[1])
-                .dataDirectoryName(directory.toString())
-                .segmentLength(2 * 1024 * 1024)
-                .stateMachine(new KvStateMachine())))
+        try (UkehiNode node = UkehiNode.launch(new LocalMembers(1).context(1, directory)))
         {
             follow(prices, random, "1=" + node.context().ownAddress().clientEndpoint());
         }

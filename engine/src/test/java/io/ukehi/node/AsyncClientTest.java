@@ -104,8 +104,7 @@ class AsyncClientTest
     {
         cluster = new TestCluster(directory, size).settings(context -> context.stateMachine(new Counts())).start();
         cluster.awaitLeader();
-        return new ClientContext().endpoints(cluster.members().replaceAll(":\\d+(:\\d+)", "$1"))
-            .errorHandler(errors::add);
+        return new ClientContext().endpoints(cluster.endpoints()).errorHandler(errors::add);
     }
 
     @AfterEach
@@ -231,7 +230,7 @@ class AsyncClientTest
             .settings(context -> context.stateMachine(new Counts()).sessionCommandLimit(2)).start();
         cluster.awaitLeader();
         client = AsyncClient.connect(new ClientContext().messageTimeoutNs(SECONDS.toNanos(2))
-            .endpoints(cluster.members().replaceAll(":\\d+(:\\d+)", "$1")));
+            .endpoints(cluster.endpoints()));
         commandNs = 10_000_000;
         final List<CompletableFuture<CommandReply>> replies = new ArrayList<>();
         for (int i = 0; i < 260; i++)

@@ -1,9 +1,9 @@
 package io.ukehi.node;
 
 import io.aeron.driver.MediaDriver;
-import io.aeron.driver.ThreadingMode;
 import io.ukehi.ProcessCluster;
 import io.ukehi.client.ClientContext;
+import io.ukehi.internal.aeron.Drivers;
 import io.ukehi.internal.os.Jvm;
 
 import java.io.IOException;
@@ -21,11 +21,7 @@ import static java.util.stream.Collectors.joining;
 final class CounterCluster extends ProcessCluster
 {
     private final int founders;
-    private final MediaDriver driver = MediaDriver.launch(new MediaDriver.Context()
-        .aeronDirectoryName(aeronDirectory(0))
-        .threadingMode(ThreadingMode.SHARED)
-        .dirDeleteOnStart(true)
-        .dirDeleteOnShutdown(true));
+    private final MediaDriver driver = Drivers.launch(aeronDirectory(0));
     private Class<?> program = CounterProcess.class;
 
     /** @param count of all nodes. */

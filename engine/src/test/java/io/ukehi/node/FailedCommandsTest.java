@@ -144,7 +144,7 @@ class FailedCommandsTest
 
     private ClientContext settings()
     {
-        return new ClientContext().endpoints(cluster.members().replaceAll(":\\d+:", ":"));
+        return new ClientContext().endpoints(cluster.endpoints());
     }
 
     private static TypedClient<Long, Long, Long> typed(final AsyncClient client)

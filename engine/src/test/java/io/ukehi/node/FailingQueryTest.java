@@ -118,7 +118,7 @@ class FailingQueryTest
 
     private ClientContext clientContext()
     {
-        return new ClientContext().endpoints(cluster.members().replaceAll(":\\d+(:\\d+)", "$1"));
+        return new ClientContext().endpoints(cluster.endpoints());
     }
 
     private List<Throwable> reported()

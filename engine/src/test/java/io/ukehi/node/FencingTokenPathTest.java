@@ -70,7 +70,7 @@ class FencingTokenPathTest
             final UkehiNode first = cluster.awaitLeader();
             try (UkehiClient client = UkehiClient.connect(new ClientContext()
                 .embeddedDriver(true)
-                .endpoints(cluster.members().replaceAll(":\\d+(:\\d+)", "$1"))))
+                .endpoints(cluster.endpoints())))
             {
                 writeFrom(client);
                 writeFrom(first);

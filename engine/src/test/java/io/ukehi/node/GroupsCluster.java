@@ -1,9 +1,8 @@
 package io.ukehi.node;
 
 import io.ukehi.Await;
+import io.ukehi.LocalMembers;
 import io.ukehi.client.ClientContext;
-import io.ukehi.internal.os.FreePorts;
-import io.ukehi.kv.KvStateMachine;
 import io.ukehi.partition.GroupClients;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,7 +18,7 @@ final class GroupsCluster implements AutoCloseable
 {
     private final Path directory;
     private final int groupCount;
-    private final int[] ports;
+    private final LocalMembers local;
     private final UkehiGroups[] members;
     private final List<Throwable> errors = new ArrayList<>();
     private UnaryOperator<NodeContext> settings = context -> context;
@@ -29,7 +28,7 @@ final class GroupsCluster implements AutoCloseable
         this.directory = directory;
         this.groupCount = groupCount;
         members = new UkehiGroups[size + 1];
-        ports = FreePorts.pick(2 * size);
+        local = new LocalMembers(size);
     }
 
     GroupsCluster settings(final UnaryOperator<NodeContext> more)
@@ -45,7 +44,7 @@ final class GroupsCluster implements AutoCloseable
 
     int clientPort(final int id)
     {
-        return ports[2 * id - 1];
+        return local.clientPort(id);
     }
 
     Path data(final int id)
@@ -55,14 +54,8 @@ final class GroupsCluster implements AutoCloseable
 
     NodeContext context(final int id)
     {
-        return settings.apply(new NodeContext()
+        return settings.apply(local.context(id, data(id))
             .groups(groupCount)
-            .memberId(id)
-            .members(IntStream.rangeClosed(1, size()).mapToObj(
-                i -> i + "=localhost:" + ports[2 * i - 2] + ":" + clientPort(i)).collect(Collectors.joining(",")))
-            .dataDirectoryName(data(id).toString())
-            .segmentLength(2 * 1024 * 1024)
-            .stateMachine(new KvStateMachine())
             .errorHandler(this::onError));
     }
 

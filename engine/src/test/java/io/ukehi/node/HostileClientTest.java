@@ -161,13 +161,7 @@ class HostileClientTest
 
     private static ClientContext context(final TestCluster cluster)
     {
-        final StringBuilder endpoints = new StringBuilder();
-        for (int id = 1; id <= cluster.size(); id++)
-        {
-            endpoints.append(id > 1 ? "," : "").append(id).append('=')
-                .append(cluster.node(id).context().ownAddress().clientEndpoint());
-        }
-        return new ClientContext().embeddedDriver(true).endpoints(endpoints.toString());
+        return new ClientContext().embeddedDriver(true).endpoints(cluster.endpoints());
     }
 
     /** As many a second, and no more than a millisecond's worth at a time. */

@@ -104,7 +104,7 @@ class KeysAndNamesTest
     private ClientContext remote()
     {
         return new ClientContext().embeddedDriver(true)
-            .endpoints(cluster.members().replaceAll(":\\d+(:\\d+)", "$1"));
+            .endpoints(cluster.endpoints());
     }
 
     @Test

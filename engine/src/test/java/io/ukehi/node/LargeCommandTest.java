@@ -75,13 +75,7 @@ class LargeCommandTest
             return ctx.aeronDirectoryName(leader.context().aeronDirectoryName())
                 .endpoints(leader.context().memberId() + "=ipc").responseChannel("aeron:ipc");
         }
-        final StringBuilder endpoints = new StringBuilder();
-        for (int id = 1; id <= cluster.size(); id++)
-        {
-            endpoints.append(id > 1 ? "," : "").append(id).append('=')
-                .append(cluster.node(id).context().ownAddress().clientEndpoint());
-        }
-        return ctx.embeddedDriver(true).endpoints(endpoints.toString());
+        return ctx.embeddedDriver(true).endpoints(cluster.endpoints());
     }
 
     private static void exchange(final UkehiClient client, final int length, final int seed)

@@ -11,12 +11,12 @@ import io.aeron.Aeron;
 import io.aeron.CommonContext;
 import io.aeron.Subscription;
 import io.aeron.driver.MediaDriver;
-import io.aeron.driver.ThreadingMode;
 import io.ukehi.client.AsyncClient;
 import io.ukehi.client.ClientConfigurationException;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.client.UkehiClientException;
+import io.ukehi.internal.aeron.Drivers;
 import io.ukehi.internal.aeron.driver.DriverFiles;
 import io.ukehi.internal.aeron.driver.NamedDirectory;
 import io.ukehi.internal.aeron.stream.GroupStreams;
@@ -92,12 +92,6 @@ class LocalClientTest
     {
         return new ClientContext().endpoints(cluster.members().replaceFirst("^1=[^,]*", "1=ipc"))
             .errorHandler(errors::add);
-    }
-
-    private static MediaDriver launchDriver(final String directoryName)
-    {
-        return MediaDriver.launch(new MediaDriver.Context().aeronDirectoryName(directoryName)
-            .threadingMode(ThreadingMode.SHARED).dirDeleteOnStart(true).dirDeleteOnShutdown(true));
     }
 
     /** Bytes that were read from IPC streams of a member's driver: by the member, or else by its clients. */
@@ -210,7 +204,7 @@ class LocalClientTest
     void shouldUseAnExternalDriverForAllMembersAndItsOwnWhileThatIsDown() throws Exception
     {
         final String name = directory.resolve("external").toString();
-        final MediaDriver[] driver = {launchDriver(name)};
+        final MediaDriver[] driver = {Drivers.launch(name)};
         try (TestCluster cluster = new TestCluster(directory, 3).settings(node -> 1 != node.memberId() ? node :
             node.driverMode(DriverMode.EXTERNAL).aeronDirectoryName(name)).start())
         {
@@ -230,7 +224,7 @@ class LocalClientTest
                 new KvClient(client).put("b", "1");
                 assertTrue(hasOwnDriver());
 
-                driver[0] = launchDriver(name);
+                driver[0] = Drivers.launch(name);
                 awaitRoute(client, cluster, 1);
                 await(() -> !hasOwnDriver());
                 assertEquals(sessionId, client.sessionId());
@@ -252,7 +246,7 @@ class LocalClientTest
     void shouldPassOverAnotherProgramsDriverInTheDefaultDirectory() throws Exception
     {
         try (TestCluster cluster = new TestCluster(directory, 1).start();
-            MediaDriver other = launchDriver(CommonContext.getAeronDirectoryName()))
+            MediaDriver other = Drivers.launch(CommonContext.getAeronDirectoryName()))
         {
             final UkehiNode node = cluster.awaitLeader();
             assertTrue(NamedDirectory.isActive(other.aeronDirectoryName()));
@@ -272,7 +266,7 @@ class LocalClientTest
     void shouldNotTakeAnotherProgramsSubscriptionForItsMember() throws Exception
     {
         try (TestCluster cluster = new TestCluster(directory, 1);
-            MediaDriver other = launchDriver(CommonContext.getAeronDirectoryName());
+            MediaDriver other = Drivers.launch(CommonContext.getAeronDirectoryName());
             Aeron aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(other.aeronDirectoryName()));
             Subscription foreign = aeron.addSubscription("aeron:ipc", 101);
             UkehiClient client = UkehiClient.open(beside(cluster)))

@@ -9,9 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.driver.MediaDriver;
-import io.aeron.driver.ThreadingMode;
 import io.ukehi.Await;
 import io.ukehi.client.AsyncClient;
+import io.ukehi.internal.aeron.Drivers;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.raft.MemberState;
@@ -397,9 +397,7 @@ class NodeFailureTest
 
     private MediaDriver shared()
     {
-        return MediaDriver.launch(new MediaDriver.Context()
-            .aeronDirectoryName(directory.resolve("shared").toString())
-            .threadingMode(ThreadingMode.SHARED).dirDeleteOnStart(true).dirDeleteOnShutdown(true));
+        return Drivers.launch(directory.resolve("shared").toString());
     }
 
     @Test

@@ -40,6 +40,7 @@ class NodeLaunchTest
     @TempDir
     private Path directory;
 
+    private final int[] ports = FreePorts.pick(4);
     private final List<Throwable> errors = new ArrayList<>();
 
     private NodeContext context(final int memberId, final int peerPort, final int clientPort)
@@ -92,7 +93,6 @@ class NodeLaunchTest
     @Tag("long")
     void shouldSayWhichPortIsInUseByWhom(final DriverMode mode) throws Exception
     {
-        final int[] ports = FreePorts.pick(2);
         for (int i = 0; i < 2; i++)
         {
             try (DatagramSocket socket = new DatagramSocket(ports[i], InetAddress.getByName("localhost")))
@@ -112,7 +112,6 @@ class NodeLaunchTest
     @Test
     void shouldWaitForItsOwnNameAndSayThatItIsNotKnown() throws Exception
     {
-        final int[] ports = FreePorts.pick(2);
         final String message = failure(LaunchException.class,
             context(1, 1, 2).members("1=no-such-host.invalid:" + ports[0] + ":" + ports[1])
                 .bootstrapTimeoutNs(TimeUnit.MILLISECONDS.toNanos(600)));
@@ -124,7 +123,6 @@ class NodeLaunchTest
     @Test
     void shouldSayThatTheDataDirectoryIsInUse() throws Exception
     {
-        final int[] ports = FreePorts.pick(4);
         try (UkehiNode node = UkehiNode.launch(context(1, ports[0], ports[1])))
         {
             final NodeContext second = context(1, ports[2], ports[3]).aeronDirectoryName(null);
@@ -139,7 +137,6 @@ class NodeLaunchTest
     @Test
     void shouldSayWhoseTheDataDirectoryIs() throws Exception
     {
-        final int[] ports = FreePorts.pick(2);
         assertStarts(context(1, ports[0], ports[1]));
         assertEquals(
             "the data directory belongs to member 1 of group 0 of cluster 1, not to member 2 of group 0 of cluster 1",
@@ -154,7 +151,6 @@ class NodeLaunchTest
     void shouldSayThatADirectoryCannotBeMade() throws Exception
     {
         final Path file = Files.createFile(directory.resolve("file"));
-        final int[] ports = FreePorts.pick(2);
         final String message = failure(StorageException.class,
             context(1, ports[0], ports[1]).dataDirectoryName(file.resolve("data").toString()));
         assertTrue(message.startsWith("cannot use " + file.resolve("data") + " as data directory"), message);
@@ -165,7 +161,6 @@ class NodeLaunchTest
     @Test
     void shouldSayThatTheIdentityIsDamagedOrMissing() throws Exception
     {
-        final int[] ports = FreePorts.pick(2);
         assertStarts(context(1, ports[0], ports[1]));
         final Path identity = directory.resolve("data").resolve("identity");
         final byte[] good = Files.readAllBytes(identity);
@@ -184,7 +179,6 @@ class NodeLaunchTest
     @Test
     void shouldSayThatNoMediaDriverRuns() throws Exception
     {
-        final int[] ports = FreePorts.pick(2);
         assertEquals("no media driver runs in " + directory.resolve("driver"),
             failure(LaunchException.class, context(1, ports[0], ports[1]).driverMode(DriverMode.EXTERNAL)));
     }
@@ -193,7 +187,6 @@ class NodeLaunchTest
     void shouldSayThatAMediaDriverCannotBeLaunched() throws Exception
     {
         final Path file = Files.createFile(directory.resolve("file"));
-        final int[] ports = FreePorts.pick(2);
         final String name = file.resolve("driver").toString();
         final String message = failure(
             LaunchException.class, context(1, ports[0], ports[1]).aeronDirectoryName(name));
@@ -203,7 +196,6 @@ class NodeLaunchTest
     @Test
     void shouldLeaveTheMediaDriverOfOthersAlone() throws Exception
     {
-        final int[] ports = FreePorts.pick(2);
         final Path shared = directory.resolve("shared");
         try (MediaDriver driver = MediaDriver.launch(new MediaDriver.Context()
             .aeronDirectoryName(shared.toString()).threadingMode(ThreadingMode.SHARED).dirDeleteOnShutdown(true)))
@@ -223,7 +215,6 @@ class NodeLaunchTest
     @Test
     void shouldWaitForAMediaDriverThatIsJustBeingStarted() throws Exception
     {
-        final int[] ports = FreePorts.pick(2);
         final Path shared = directory.resolve("shared");
         final MediaDriver[] driver = new MediaDriver[1];
         final Thread starter = new Thread(() ->
@@ -256,7 +247,6 @@ class NodeLaunchTest
     @Test
     void shouldNameItsThreadsAndCommitItsFirstCommand() throws Exception
     {
-        final int[] ports = FreePorts.pick(2);
         try (UkehiNode node = UkehiNode.launch(context(1, ports[0], ports[1])))
         {
             assertTrue(commits(node));
@@ -269,7 +259,6 @@ class NodeLaunchTest
     void shouldReportNothingWhenItStartsAndStopsInOrder() throws Exception
     {
         final Set<Thread> before = threads();
-        final int[] ports = FreePorts.pick(2);
         assertStarts(context(1, ports[0], ports[1]));
         assertStarts(context(1, ports[0], ports[1]));
         assertEquals(List.of(), errors);

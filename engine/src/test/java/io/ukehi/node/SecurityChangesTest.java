@@ -21,8 +21,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
@@ -110,9 +108,7 @@ class SecurityChangesTest
     private ClientContext context(final Path files)
     {
         return new ClientContext().embeddedDriver(true).securityDirectoryName(null == files ? null : files.toString())
-            .endpoints(IntStream.rangeClosed(1, 3)
-                .mapToObj(id -> id + "=" + cluster.node(id).context().ownAddress().clientEndpoint())
-                .collect(Collectors.joining(",")));
+            .endpoints(cluster.endpoints());
     }
 
     /** Member 1 counts the commands that it has applied since its start, from the beginning of the log. */

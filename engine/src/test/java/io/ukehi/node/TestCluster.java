@@ -63,6 +63,12 @@ public final class TestCluster implements AutoCloseable
         return members;
     }
 
+    /** What a client needs to reach the first members. */
+    String endpoints()
+    {
+        return members.replaceAll(":\\d+:", ":");
+    }
+
     NodeContext context(final int id)
     {
         return settings.apply(new NodeContext()

@@ -56,13 +56,7 @@ class WatchTest
 
     private static ClientContext client(final TestCluster cluster)
     {
-        final StringBuilder endpoints = new StringBuilder();
-        for (int id = 1; id <= cluster.size(); id++)
-        {
-            final String[] parts = cluster.address(id).split(":");
-            endpoints.append(id > 1 ? "," : "").append(parts[0]).append(':').append(parts[2]);
-        }
-        return new ClientContext().embeddedDriver(true).endpoints(endpoints.toString());
+        return new ClientContext().embeddedDriver(true).endpoints(cluster.endpoints());
     }
 
     private static void await(final UkehiClient client, final Changes changes, final String... expected)

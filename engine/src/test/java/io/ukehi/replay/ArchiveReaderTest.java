@@ -6,11 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.Await;
+import io.ukehi.LocalMembers;
 import io.ukehi.client.AsyncClient;
 import io.ukehi.client.ClientContext;
 import io.ukehi.internal.cli.offline.RestoreCommand;
-import io.ukehi.internal.os.FreePorts;
-import io.ukehi.node.NodeContext;
 import io.ukehi.node.NodeCounters;
 import io.ukehi.node.UkehiNode;
 import io.ukehi.push.MessageListener;
@@ -44,7 +43,7 @@ class ArchiveReaderTest
 
     @TempDir
     private Path root;
-    private final int[] ports = FreePorts.pick(2);
+    private final LocalMembers local = new LocalMembers(1);
     private final List<Long> indexes = new ArrayList<>();
     private UkehiNode node;
 
@@ -59,21 +58,12 @@ class ArchiveReaderTest
         return root.resolve("archive");
     }
 
-    private String members()
-    {
-        return "1=localhost:" + ports[0] + ":" + ports[1];
-    }
-
     /** A member that stops archives all its entries. */
     private void restart()
     {
         close();
-        node = UkehiNode.launch(new NodeContext()
-            .memberId(1)
-            .members(members())
-            .dataDirectoryName(root.resolve("data").toString())
+        node = UkehiNode.launch(local.context(1, root.resolve("data"))
             .archiveDirectoryName(archive().toString())
-            .segmentLength(2 * 1024 * 1024)
             .errorHandler(error -> {})
             .stateMachine(new Bank()));
     }
@@ -92,7 +82,7 @@ class ArchiveReaderTest
 
     private ClientContext client()
     {
-        return new ClientContext().embeddedDriver(true).endpoints("1=localhost:" + ports[1]);
+        return new ClientContext().embeddedDriver(true).endpoints(local.endpoints());
     }
 
     @Test
@@ -155,7 +145,7 @@ class ArchiveReaderTest
             (paid, index, next) -> positions.add(next));
         IoUtil.delete(root.resolve("data").toFile(), false);
         assertEquals(0, new CommandLine(new RestoreCommand()).execute(archive().toString(), "--to", "" + indexes.get(1),
-            "--members", members(), "--member", "1", "--directory", root.resolve("data").toString()));
+            "--members", local.members(), "--member", "1", "--directory", root.resolve("data").toString()));
         restart();
         node.submit(COMMANDS.encode(new Bank.Pay("ann", 100))).join();
         pay(1);

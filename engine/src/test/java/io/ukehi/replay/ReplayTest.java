@@ -1,6 +1,7 @@
 package io.ukehi.replay;
 
 import io.ukehi.Await;
+import io.ukehi.LocalMembers;
 import io.ukehi.example.Manual;
 import io.ukehi.example.PagePrograms;
 import io.ukehi.internal.archive.Entries;
@@ -10,10 +11,8 @@ import io.ukehi.internal.cli.Tool;
 import io.ukehi.internal.cli.offline.ReplayCommand;
 import io.ukehi.internal.cli.offline.RestoreCommand;
 import io.ukehi.internal.log.LogCursor;
-import io.ukehi.internal.os.FreePorts;
 import io.ukehi.internal.replica.Replayer;
 import io.ukehi.internal.segment.EntryFrame;
-import io.ukehi.node.NodeContext;
 import io.ukehi.node.NodeCounters;
 import io.ukehi.node.UkehiNode;
 import io.ukehi.records.Codec;
@@ -52,8 +51,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class ReplayTest
 {
     private static final Codec<Bank.Command> COMMANDS = Codec.of(Bank.Command.class);
-    private static final int[] PORTS = FreePorts.pick(2);
-    private static final String MEMBERS = "1=localhost:" + PORTS[0] + ":" + PORTS[1];
+    private static final LocalMembers LOCAL = new LocalMembers(1);
 
     @TempDir
     private static Path root;
@@ -63,12 +61,8 @@ class ReplayTest
 
     private static UkehiNode launch(final Path directory, final Bank bank)
     {
-        return UkehiNode.launch(new NodeContext()
-            .memberId(1)
-            .members(MEMBERS)
-            .dataDirectoryName(directory.resolve("data").toString())
+        return UkehiNode.launch(LOCAL.context(1, directory.resolve("data"))
             .archiveDirectoryName(directory.resolve("archive").toString())
-            .segmentLength(2 * 1024 * 1024)
             .errorHandler(error -> {})
             .stateMachine(bank));
     }
@@ -267,7 +261,7 @@ class ReplayTest
     void shouldKeepAFailureThatWasRecordedAfterTheMomentOfARestore(@TempDir final Path restored)
     {
         assertEquals(0, new CommandLine(new RestoreCommand()).execute(root.resolve("archive").toString(), "--to",
-            "" + failedIndex, "--members", MEMBERS, "--member", "1", "--directory", restored + "/data"));
+            "" + failedIndex, "--members", LOCAL.members(), "--member", "1", "--directory", restored + "/data"));
 
         try (UkehiNode node = launch(restored, new Bank(Bank.Change.AUDITS)))
         {
@@ -279,7 +273,7 @@ class ReplayTest
     @Test
     void shouldProveARestoreWithTheUsersBuildBeforeItWrites(@TempDir final Path restored)
     {
-        final String[] args = {"--members", MEMBERS, "--directory", restored + "/new", "--machine"};
+        final String[] args = {"--members", LOCAL.members(), "--directory", restored + "/new", "--machine"};
         print(new RestoreCommand(), root, 1, args, Bank.WithFee.class.getName(), "--to", "latest");
         assertFalse(Files.exists(restored.resolve("new")));
 

@@ -2,9 +2,9 @@ package io.ukehi.client;
 
 import io.aeron.CommonContext;
 import io.aeron.driver.MediaDriver;
-import io.aeron.driver.ThreadingMode;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
+import io.ukehi.internal.aeron.Drivers;
 import io.ukehi.internal.os.Jvm;
 import io.ukehi.raft.ReadConsistency;
 import org.agrona.CloseHelper;
@@ -57,15 +57,6 @@ class DriverRestartTest
         IoUtil.delete(new File(directory), true);
     }
 
-    private MediaDriver launchDriver()
-    {
-        return MediaDriver.launch(new MediaDriver.Context()
-            .aeronDirectoryName(directory)
-            .threadingMode(ThreadingMode.SHARED)
-            .dirDeleteOnStart(true)
-            .dirDeleteOnShutdown(true));
-    }
-
     private Process startDriver() throws IOException
     {
         return Jvm.with(Jvm.FAST_SOCKETS, "-Daeron.dir=" + directory, "-Daeron.threading.mode=SHARED",
@@ -87,7 +78,7 @@ class DriverRestartTest
     @Test
     void shouldGoOnWithItsSessionWhenTheDriverIsStartedAgain()
     {
-        driver = launchDriver();
+        driver = Drivers.launch(directory);
         final UkehiClient client = cluster.connect(context());
         final long sessionId = client.sessionId();
         final long first = offer(client);
@@ -100,7 +91,7 @@ class DriverRestartTest
         cluster.run(client, ends, 300);
         assertEquals(UkehiClient.NOT_CONNECTED, offer(client));
         cluster.node(2).handler = FakeNode.ECHO;
-        driver = launchDriver();
+        driver = Drivers.launch(directory);
         cluster.await(client, ends, "the reply to what was in flight", () -> ends.has(second));
         assertEquals(Outcome.COMMITTED, ends.of(second).outcome());
         assertEquals(sessionId, client.sessionId());
@@ -135,7 +126,7 @@ class DriverRestartTest
     @Test
     void shouldEndQueriesThatWentDownWithTheDriver()
     {
-        driver = launchDriver();
+        driver = Drivers.launch(directory);
         final UkehiClient client = cluster.connect(context());
         for (final FakeNode node : cluster.nodes)
         {
@@ -146,7 +137,7 @@ class DriverRestartTest
         final long id = client.offerQuery(ReadConsistency.LINEARIZABLE, UkehiClient.ANY_MEMBER, buffer, 0, 8);
         assertTrue(id > 0);
         driver.close();
-        driver = launchDriver();
+        driver = Drivers.launch(directory);
         final List<QueryCode> codes = new ArrayList<>();
         final long startNs = System.nanoTime();
         while (codes.isEmpty() && System.nanoTime() - startNs < TimeUnit.SECONDS.toNanos(20))
@@ -192,7 +183,7 @@ class DriverRestartTest
     @Test
     void shouldNotDeleteTheFilesOfARunningDriver()
     {
-        driver = launchDriver();
+        driver = Drivers.launch(directory);
         assertRefused("a media driver runs in " + directory + " already");
         assertTrue(CommonContext.newCncFile(directory).exists());
     }
@@ -217,7 +208,7 @@ class DriverRestartTest
     @Tag("long")
     void shouldBeClosedWithoutADriverAsWithOne()
     {
-        driver = launchDriver();
+        driver = Drivers.launch(directory);
         final UkehiClient client = cluster.connect(context());
         driver.close();
         cluster.await(client, ends, "the loss", () -> UkehiClient.State.CONNECTING == client.state());

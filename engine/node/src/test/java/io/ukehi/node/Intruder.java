@@ -10,7 +10,6 @@ import static io.ukehi.internal.raft.Messages.voteRequest;
 import io.aeron.Aeron;
 import io.aeron.ExclusivePublication;
 import io.aeron.driver.MediaDriver;
-import io.aeron.driver.ThreadingMode;
 import io.ukehi.Await;
 import io.ukehi.codecs.client.CloseEncoder;
 import io.ukehi.codecs.client.CommandEncoder;
@@ -21,6 +20,7 @@ import io.ukehi.codecs.client.MessageHeaderEncoder;
 import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StatusRequestEncoder;
 import io.ukehi.codecs.client.SubscribeEncoder;
+import io.ukehi.internal.aeron.Drivers;
 import io.ukehi.internal.aeron.stream.MessageSeal;
 import io.ukehi.internal.raft.AckKind;
 import io.ukehi.internal.raft.VoteKind;
@@ -71,12 +71,8 @@ final class Intruder implements AutoCloseable
     {
         if (null == aeron)
         {
-            driver = MediaDriver.launch(new MediaDriver.Context()
-                .aeronDirectoryName(directory.toString())
-                .threadingMode(ThreadingMode.SHARED)
-                .termBufferSparseFile(true)
-                .dirDeleteOnStart(true)
-                .dirDeleteOnShutdown(true));
+            driver = MediaDriver.launch(Drivers.context(directory.toString())
+                .termBufferSparseFile(true));
             aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName()));
         }
         return aeron;

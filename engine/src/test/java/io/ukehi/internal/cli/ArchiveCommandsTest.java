@@ -1,9 +1,9 @@
 package io.ukehi.internal.cli;
 
 import io.ukehi.Await;
+import io.ukehi.LocalMembers;
 import io.ukehi.internal.cli.common.Output;
 import io.ukehi.internal.inspect.WalReader;
-import io.ukehi.internal.os.FreePorts;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.Terms;
@@ -51,8 +51,8 @@ class ArchiveCommandsTest
 {
     @TempDir
     private Path root;
-    private final int[] ports = FreePorts.pick(2);
-    private final String members = "1=localhost:" + ports[0] + ":" + ports[1];
+    private final LocalMembers local = new LocalMembers(1);
+    private final String members = local.members();
     private final List<Throwable> errors = new CopyOnWriteArrayList<>();
     private UkehiGroups groups;
     private String printed;
@@ -71,13 +71,9 @@ class ArchiveCommandsTest
 
     private void launch(final String directory, final int groupCount, final UnaryOperator<NodeContext> settings)
     {
-        groups = UkehiGroups.launch(id -> settings.apply(new NodeContext()
-            .memberId(1)
-            .members(members)
+        groups = UkehiGroups.launch(id -> settings.apply(local.context(1, root.resolve(directory))
             .groups(groupCount)
-            .dataDirectoryName(root.resolve(directory).toString())
             .archiveDirectoryName(archive())
-            .segmentLength(2 * 1024 * 1024)
             .httpEndpoint("localhost")
             .errorHandler(this::onError)
             .stateMachine(KvStateMachine.oneOf(groupCount))));
@@ -113,7 +109,7 @@ class ArchiveCommandsTest
 
     private JSONObject status()
     {
-        run("status", "-e", "1=localhost:" + ports[1], "--output", "json");
+        run("status", "-e", local.endpoints(), "--output", "json");
 
         return new JSONObject(printed).getJSONArray("members").optJSONObject(0, new JSONObject());
     }
@@ -294,7 +290,7 @@ class ArchiveCommandsTest
         launch("test", 1, context -> context);
         assertEquals("real", get(0, "a"));
         put(0, "a", "test");
-        assertEquals(0, run("status", "-e", "1=localhost:" + ports[1]));
+        assertEquals(0, run("status", "-e", local.endpoints()));
         assertTrue(printed.contains("a rehearsal"), printed);
         close();
         assertEquals(0, run("recover-quorum", "--alone", "--yes", root.resolve("test").toString()), () -> printed);
@@ -353,7 +349,7 @@ class ArchiveCommandsTest
     {
         launch("data", 1, context -> context);
         put(0, "a", "first");
-        assertEquals(0, run("snapshot", "1", "-e", "1=localhost:" + ports[1]), () -> printed);
+        assertEquals(0, run("snapshot", "1", "-e", local.endpoints()), () -> printed);
         Await.await(() -> 0 == run("archive", archive(), "--quick") && printed.contains(" 1 snapshots"));
         put(0, "b", "second");
         close();
@@ -380,7 +376,7 @@ class ArchiveCommandsTest
         launch("data", 1, context -> context);
         put(0, "a", "first");
         Await.await(() -> status().optLong("archivedIndex") > 0);
-        assertEquals(0, run("rules-version", "hold", "-e", "1=localhost:" + ports[1]), () -> printed);
+        assertEquals(0, run("rules-version", "hold", "-e", local.endpoints()), () -> printed);
         final long index = put(0, "a", "good");
         put(0, "a", "bad");
         close();
@@ -496,7 +492,7 @@ class ArchiveCommandsTest
         launch("data", 1, context -> context);
         final long index = put(0, "a", "1");
         Await.await(() -> status().optLong("archiveLagSeconds") >= 2);
-        assertEquals(0, run("status", "-e", "1=localhost:" + ports[1]));
+        assertEquals(0, run("status", "-e", local.endpoints()));
         assertTrue(printed.contains(" s behind. It fails: " + archive() + " is in the way"), printed);
         assertTrue(groups.group(0).metrics().stream()
             .anyMatch(metric -> "ukehi_archive_lag_seconds".equals(metric.name()) && metric.value() >= 2));

@@ -3,12 +3,10 @@ package io.ukehi.internal.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ukehi.Directories;
+import io.ukehi.LocalMembers;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
-import io.ukehi.internal.os.FreePorts;
 import io.ukehi.kv.KvClient;
-import io.ukehi.kv.KvStateMachine;
-import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;
 import java.nio.file.Path;
 import org.agrona.CloseHelper;
@@ -23,37 +21,22 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class BackupPageTest
 {
-    private final int[] ports = FreePorts.pick(6);
+    private final LocalMembers local = new LocalMembers(3);
     private final UkehiNode[] nodes = new UkehiNode[3];
 
     @TempDir
     private Path root;
 
-    private String member(final int id)
-    {
-        return id + "=localhost:" + ports[id - 1] + ":" + ports[id + 2];
-    }
-
-    private String endpoint(final int id)
-    {
-        return id + "=localhost:" + ports[id + 2];
-    }
-
     private void launch(final int id, final Path directory)
     {
-        nodes[id - 1] = UkehiNode.launch(new NodeContext()
-            .memberId(id)
-            .members(member(1) + "," + member(2) + "," + member(3))
-            .dataDirectoryName(directory.toString())
-            .segmentLength(2 * 1024 * 1024)
-            .stateMachine(new KvStateMachine()));
+        nodes[id - 1] = UkehiNode.launch(local.context(id, directory));
     }
 
     @Test
     void shouldRestoreAClusterFromTheDirectoryOfOneMember() throws Exception
     {
         final Path backup = root.resolve("backup");
-        final String endpoints = endpoint(1) + "," + endpoint(2) + "," + endpoint(3);
+        final String endpoints = local.endpoints();
         try
         {
             for (int id = 1; id <= 3; id++)
@@ -71,7 +54,7 @@ class BackupPageTest
             assertEquals(0, RootCommand.run("recover-quorum", "--alone", "--yes", backup.toString()));
             launch(3, backup);
             try (UkehiClient client = UkehiClient.connect(
-                new ClientContext().embeddedDriver(true).endpoints(endpoint(3))))
+                new ClientContext().embeddedDriver(true).endpoints(local.endpoint(3))))
             {
                 assertEquals("hello", new KvClient(client).get("greeting"));
             }

@@ -2,10 +2,10 @@ package io.ukehi.internal.cli;
 
 import io.aeron.CommonContext;
 import io.aeron.driver.MediaDriver;
-import io.aeron.driver.ThreadingMode;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.ClusterStatus;
 import io.ukehi.client.UkehiClient;
+import io.ukehi.internal.aeron.Drivers;
 import io.ukehi.internal.cli.trial.DemoLoad;
 import io.ukehi.internal.cli.trial.DemoVerifier;
 import io.ukehi.internal.cli.trial.TrialCluster;
@@ -96,11 +96,7 @@ class ClusterProcessTest
     void shouldLoseNothingWhenAllMembersAreKilledAtOnce(final Durability durability) throws Exception
     {
         final String driverDirectory = CommonContext.generateRandomDirName();
-        try (MediaDriver driver = MediaDriver.launch(new MediaDriver.Context()
-            .aeronDirectoryName(driverDirectory)
-            .threadingMode(ThreadingMode.SHARED)
-            .dirDeleteOnStart(true)
-            .dirDeleteOnShutdown(true));
+        try (MediaDriver driver = Drivers.launch(driverDirectory);
             TrialCluster cluster = new TrialCluster(SIZE, directory, driver.aeronDirectoryName(), durability, null))
         {
             startAll(cluster);

@@ -1,22 +1,19 @@
 package io.ukehi.internal.cli;
 
 import io.ukehi.Await;
+import io.ukehi.LocalMembers;
 import io.ukehi.client.AsyncClient;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.cli.common.ClusterOptions;
-import io.ukehi.internal.os.FreePorts;
 import io.ukehi.internal.security.Credentials;
 import io.ukehi.internal.statemachine.Keys;
-import io.ukehi.kv.KvStateMachine;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.NodeCounters;
 import io.ukehi.node.UkehiNode;
 import io.ukehi.once.RequestKey;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -35,22 +32,12 @@ class HttpStatusTest
     @TempDir
     private Path directory;
 
-    private final int[] ports = FreePorts.pick(3);
-    private final ClientContext client = new ClientContext().endpoints("1=localhost:" + ports[1]);
+    private final LocalMembers local = new LocalMembers(1);
+    private final ClientContext client = new ClientContext().endpoints(local.endpoints());
 
-    private UkehiNode launch(final NodeContext context)
+    private NodeContext context()
     {
-        final UkehiNode node = UkehiNode.launch(context
-            .memberId(1)
-            .members("1=localhost:" + ports[0] + ":" + ports[1])
-            .dataDirectoryName(directory.toString())
-            .segmentLength(2 * 1024 * 1024)
-            .stateMachine(new KvStateMachine()));
-        while (!node.isLeader())
-        {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
-        }
-        return node;
+        return local.context(1, directory);
     }
 
     private static HttpStatus.Answer ask(final ClientContext context)
@@ -61,13 +48,13 @@ class HttpStatusTest
     @Test
     void shouldBeWhatAClientIsTold()
     {
-        try (UkehiNode node = launch(new NodeContext().httpEndpoint("localhost"));
+        try (UkehiNode node = LocalMembers.lead(context().httpEndpoint("localhost"));
             UkehiClient asking = UkehiClient.openForQueries(
                 new ClientContext().endpoints(client.endpoints()).embeddedDriver(true)))
         {
             assertNotNull(node);
             assertEquals(HttpStatus.object(asking.status(1, TIMEOUT)), HttpStatus.object(ask(client).status()));
-            assertNull(ask(new ClientContext().endpoints("2=localhost:" + ports[1])));
+            assertNull(ask(new ClientContext().endpoints("2=localhost:" + local.clientPort(1))));
             assertNull(ask(new ClientContext().endpoints("1=ipc")));
             assertNull(ask(client.clusterId(2)));
         }
@@ -76,8 +63,8 @@ class HttpStatusTest
     @Test
     void shouldSayHowManyKeysASecondHaveRoom()
     {
-        try (UkehiNode node = launch(
-            new NodeContext().httpEndpoint("localhost").keysLimit(1 << 20).keysRetention(Duration.ofSeconds(100)));
+        try (UkehiNode node = LocalMembers.lead(
+            context().httpEndpoint("localhost").keysLimit(1 << 20).keysRetention(Duration.ofSeconds(100)));
             AsyncClient sender = AsyncClient.connect(
                 new ClientContext().endpoints(client.endpoints()).embeddedDriver(true)))
         {
@@ -99,8 +86,8 @@ class HttpStatusTest
         final Path pki = directory.resolve("pki");
         Tool.run(0, "certificates", pki.toString(), "one:member");
         final String end = Credentials.load(pki.resolve("one"), true).firstToEnd().end().toString();
-        try (UkehiNode node = launch(
-            new NodeContext().httpEndpoint("localhost").securityDirectoryName(pki + "/one").securityPlain(true)))
+        try (UkehiNode node = LocalMembers.lead(
+            context().httpEndpoint("localhost").securityDirectoryName(pki + "/one").securityPlain(true)))
         {
             // If HTTP is slow, the command asks over UDP, and that answer has no certificate.
             Await.await(() -> Tool.run(0, "status", "-e", client.endpoints(), "--output", "json")
@@ -112,7 +99,7 @@ class HttpStatusTest
     @Test
     void shouldBeUnknownWhenAMemberHasNoEndpointThere()
     {
-        try (UkehiNode node = launch(new NodeContext().httpEndpoint("off")))
+        try (UkehiNode node = LocalMembers.lead(context().httpEndpoint("off")))
         {
             assertNotNull(node);
             assertNull(ask(client));

@@ -5,17 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.LocalMembers;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.fencing.FencingToken;
-import io.ukehi.internal.os.FreePorts;
 import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvLock;
-import io.ukehi.kv.KvStateMachine;
 import io.ukehi.kv.LeaderLease;
-import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;
-import io.ukehi.raft.MemberState;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -42,19 +39,9 @@ class LockCommandTest
     @BeforeEach
     void start() throws Exception
     {
-        final int[] ports = FreePorts.pick(2);
-        final String members = "1=localhost:" + ports[0] + ":" + ports[1];
-        endpoints = "1=localhost:" + ports[1];
-        node = UkehiNode.launch(new NodeContext()
-            .memberId(1)
-            .members(members)
-            .segmentLength(2 * 1024 * 1024)
-            .dataDirectoryName(directory.resolve("node").toString())
-            .stateMachine(new KvStateMachine()));
-        while (MemberState.LEADER != node.state())
-        {
-            Thread.onSpinWait();
-        }
+        final LocalMembers local = new LocalMembers(1);
+        endpoints = local.endpoints();
+        node = LocalMembers.lead(local.context(1, directory.resolve("node")));
     }
 
     @AfterEach

@@ -1,13 +1,11 @@
 package io.ukehi.internal.cli;
 
+import io.ukehi.LocalMembers;
 import io.ukehi.cli.UkehiTool;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
-import io.ukehi.internal.os.FreePorts;
 import io.ukehi.internal.os.Jvm;
 import io.ukehi.kv.KvClient;
-import io.ukehi.kv.KvStateMachine;
-import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -47,14 +45,9 @@ class LockProcessTest
     @BeforeEach
     void start() throws Exception
     {
-        final int[] ports = FreePorts.pick(2);
-        endpoints = "1=localhost:" + ports[1];
-        node = UkehiNode.launch(new NodeContext()
-            .memberId(1)
-            .members("1=localhost:" + ports[0] + ":" + ports[1])
-            .segmentLength(2 * 1024 * 1024)
-            .dataDirectoryName(directory.resolve("node").toString())
-            .stateMachine(new KvStateMachine()));
+        final LocalMembers local = new LocalMembers(1);
+        endpoints = local.endpoints();
+        node = UkehiNode.launch(local.context(1, directory.resolve("node")));
         // A shell that does not replace itself by what it runs.
         process = Jvm.brief(Jvm.FAST_SOCKETS).program(
             UkehiTool.class, "lock", "-e", endpoints, "--timeout", "60", "--lease", "60", "venue", "--",

@@ -1,11 +1,9 @@
 package io.ukehi.internal.cli;
 
+import io.ukehi.LocalMembers;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
-import io.ukehi.internal.os.FreePorts;
 import io.ukehi.kv.KvClient;
-import io.ukehi.kv.KvStateMachine;
-import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;
 import org.json.JSONObject;
 import org.junit.jupiter.api.AfterEach;
@@ -44,20 +42,15 @@ class OutputTest
     @TempDir
     private Path directory;
 
-    private final int[] ports = FreePorts.pick(2);
-    private final String endpoint = "1=localhost:" + ports[1];
+    private final LocalMembers local = new LocalMembers(1);
+    private final String endpoint = local.endpoints();
     private UkehiNode node;
     private byte[] printed;
 
     @BeforeEach
     void launch()
     {
-        node = UkehiNode.launch(new NodeContext()
-            .memberId(1)
-            .members("1=localhost:" + ports[0] + ":" + ports[1])
-            .dataDirectoryName(directory.toString())
-            .segmentLength(2 * 1024 * 1024)
-            .stateMachine(new KvStateMachine()));
+        node = UkehiNode.launch(local.context(1, directory));
     }
 
     @AfterEach

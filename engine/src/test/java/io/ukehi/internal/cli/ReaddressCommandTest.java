@@ -1,10 +1,8 @@
 package io.ukehi.internal.cli;
 
+import io.ukehi.LocalMembers;
 import io.ukehi.internal.inspect.WalReader;
 import io.ukehi.internal.log.AddressFile;
-import io.ukehi.internal.os.FreePorts;
-import io.ukehi.kv.KvStateMachine;
-import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.Tag;
@@ -14,8 +12,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.StringJoiner;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -33,36 +29,16 @@ class ReaddressCommandTest
     @TempDir
     private Path root;
 
-    private static String members(final int[] ports)
-    {
-        final StringJoiner members = new StringJoiner(",");
-        for (int id = 1; id <= 3; id++)
-        {
-            members.add(id + "=localhost:" + ports[id - 1] + ":" + ports[id + 2]);
-        }
-        return members.toString();
-    }
-
-    private static String endpoints(final int[] ports)
-    {
-        return "1=localhost:" + ports[3] + ",2=localhost:" + ports[4] + ",3=localhost:" + ports[5];
-    }
-
     private Path directory(final int id)
     {
         return root.resolve("node-" + id);
     }
 
-    private void launch(final String members)
+    private void launch(final LocalMembers local)
     {
         for (int id = 1; id <= 3; id++)
         {
-            nodes[id - 1] = UkehiNode.launch(new NodeContext()
-                .memberId(id)
-                .members(members)
-                .dataDirectoryName(directory(id).toString())
-                .segmentLength(2 * 1024 * 1024)
-                .stateMachine(new KvStateMachine()));
+            nodes[id - 1] = UkehiNode.launch(local.context(id, directory(id)));
         }
     }
 
@@ -88,16 +64,16 @@ class ReaddressCommandTest
     @Test
     void shouldFindTheMembersAgainWhenAllHaveMoved() throws Exception
     {
-        final int[] ports = FreePorts.pick(12);
-        final int[] newPorts = Arrays.copyOfRange(ports, 6, 12);
+        final LocalMembers before = new LocalMembers(3);
+        final LocalMembers after = new LocalMembers(3);
         try
         {
-            launch(members(ports));
-            assertEquals(0, run("", "put", "key", "value", "-e", endpoints(ports), "--timeout", "30"), printed);
-            shouldRefuse(members(newPorts), "in use");
+            launch(before);
+            assertEquals(0, run("", "put", "key", "value", "-e", before.endpoints(), "--timeout", "30"), printed);
+            shouldRefuse(after.members(), "in use");
             CloseHelper.closeAll(nodes);
 
-            final String moved = members(newPorts);
+            final String moved = after.members();
             shouldRefuse("1=localhost:1:2,2=localhost:3:4", "member 3");
             shouldRefuse(moved + ",4=localhost:1:2", "there is no member 4");
             shouldRefuse(moved.replace("1=localhost", "1=0.0.0.0"), "ukehi.listen.host");
@@ -106,8 +82,8 @@ class ReaddressCommandTest
 
             final long lastIndex = WalReader.inspect(directory(1)).lastIndex();
             assertEquals(0, run(" Yes \n", "members", "readdress", directory(1).toString(), moved), printed);
-            assertTrue(
-                printed.contains("localhost:" + ports[0] + ":" + ports[3] + " -> localhost:" + newPorts[0]), printed);
+            assertTrue(printed.contains("localhost:" + before.peerPort(1) + ":" + before.clientPort(1) +
+                " -> localhost:" + after.peerPort(1)), printed);
             // Once more, and without a question.
             for (int id = 1; id <= 3; id++)
             {
@@ -117,8 +93,8 @@ class ReaddressCommandTest
             assertEquals(lastIndex, WalReader.inspect(directory(1)).lastIndex());
             assertTrue(WalReader.inspect(directory(1)).isValid());
 
-            launch(moved);
-            final String endpoints = endpoints(newPorts);
+            launch(after);
+            final String endpoints = after.endpoints();
             assertEquals(0, run("", "get", "key", "-e", endpoints, "--timeout", "30"), printed);
             assertEquals("value", printed.strip());
             // The log says it from now on, and no member needs to be told any more.
@@ -127,7 +103,7 @@ class ReaddressCommandTest
                 Thread.sleep(20);
             }
             assertEquals(0, run("", "members", "-e", endpoints, "--timeout", "30"), printed);
-            assertTrue(printed.contains("localhost:" + newPorts[0] + ":" + newPorts[3]), printed);
+            assertTrue(printed.contains("localhost:" + after.peerPort(1) + ":" + after.clientPort(1)), printed);
             assertEquals(3, printed.split("voter").length - 1, printed);
         }
         finally

@@ -1,9 +1,8 @@
 package io.ukehi.internal.cli;
 
+import io.ukehi.LocalMembers;
 import io.ukehi.internal.http.StatusRequest;
-import io.ukehi.internal.os.FreePorts;
 import io.ukehi.kv.KvStateMachine;
-import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiGroups;
 import io.ukehi.statemachine.ForwardingStateMachine;
 import org.junit.jupiter.api.Tag;
@@ -25,7 +24,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 @Tag("long")
 class RulesVersionCommandTest
 {
-    private final int[] ports = FreePorts.pick(2);
+    private final LocalMembers local = new LocalMembers(1);
     private String printed;
 
     @TempDir
@@ -33,12 +32,8 @@ class RulesVersionCommandTest
 
     private UkehiGroups launch(final int version)
     {
-        return UkehiGroups.launch(group -> new NodeContext()
-            .memberId(1)
-            .members("1=localhost:" + ports[0] + ":" + ports[1])
+        return UkehiGroups.launch(group -> local.context(1, directory)
             .groups(2)
-            .dataDirectoryName(directory.toString())
-            .segmentLength(2 * 1024 * 1024)
             .httpEndpoint("localhost")
             .stateMachine(new ForwardingStateMachine(new KvStateMachine())
             {
@@ -53,7 +48,7 @@ class RulesVersionCommandTest
     private int run(final String... words)
     {
         final List<String> args = new ArrayList<>(List.of(words));
-        args.addAll(List.of("-e", "1=localhost:" + ports[1], "--timeout", "20"));
+        args.addAll(List.of("-e", local.endpoints(), "--timeout", "20"));
         final Tool.Result result = Tool.type("", args.toArray(new String[0]));
         printed = result.printed();
         return result.code();
@@ -67,7 +62,7 @@ class RulesVersionCommandTest
 
     private void expectOverHttp(final String part, final String path) throws Exception
     {
-        final String answer = StatusRequest.send("localhost", ports[1], path, TimeUnit.SECONDS.toNanos(20));
+        final String answer = StatusRequest.send("localhost", local.clientPort(1), path, TimeUnit.SECONDS.toNanos(20));
         assertTrue(answer.contains(part), answer);
     }
 

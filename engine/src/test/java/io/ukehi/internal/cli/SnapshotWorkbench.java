@@ -3,13 +3,13 @@ package io.ukehi.internal.cli;
 import io.aeron.CncFileDescriptor;
 import io.aeron.CommonContext;
 import io.aeron.driver.MediaDriver;
-import io.aeron.driver.ThreadingMode;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.MemberStatus;
 import io.ukehi.client.Outcome;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.client.UkehiClientException;
 import io.ukehi.codecs.client.ReplyCode;
+import io.ukehi.internal.aeron.Drivers;
 import io.ukehi.internal.cli.trial.DemoLoad;
 import io.ukehi.internal.cli.trial.TrialCluster;
 import io.ukehi.kv.KvCodec;
@@ -59,12 +59,8 @@ final class SnapshotWorkbench implements AutoCloseable
     {
         this.directory = directory;
         final String driverDirectory = CommonContext.generateRandomDirName();
-        driver = MediaDriver.launch(new MediaDriver.Context()
-            .aeronDirectoryName(driverDirectory)
-            .threadingMode(ThreadingMode.SHARED)
-            .sharedIdleStrategy(new BackoffIdleStrategy(20, 50, 1_000, 100_000))
-            .dirDeleteOnStart(true)
-            .dirDeleteOnShutdown(true));
+        driver = MediaDriver.launch(Drivers.context(driverDirectory)
+            .sharedIdleStrategy(new BackoffIdleStrategy(20, 50, 1_000, 100_000)));
         cluster = new TrialCluster(SIZE, directory, driverDirectory, Durability.BATCH, null)
             .setting("ukehi.max.command.length", MAX_LENGTH + 1024)
             .setting("ukehi.snapshot.transfer.rate", 32 << 20);

@@ -1,11 +1,9 @@
 package io.ukehi.internal.cli;
 
+import io.ukehi.LocalMembers;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.MemberStatus;
 import io.ukehi.client.UkehiClient;
-import io.ukehi.internal.os.FreePorts;
-import io.ukehi.kv.KvStateMachine;
-import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;
 import io.ukehi.raft.MemberState;
 import org.junit.jupiter.api.Tag;
@@ -27,7 +25,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 @Tag("long")
 class StaleReadTest
 {
-    private final int[] ports = FreePorts.pick(6);
+    private final LocalMembers local = new LocalMembers(3);
     private final UkehiNode[] nodes = new UkehiNode[3];
     private String printed;
     private String complaint;
@@ -35,25 +33,9 @@ class StaleReadTest
     @TempDir
     private Path directory;
 
-    private String endpoint(final int id)
-    {
-        return id + "=localhost:" + ports[id + 2];
-    }
-
     private void launch(final int id)
     {
-        final StringBuilder members = new StringBuilder();
-        for (int i = 1; i <= 3; i++)
-        {
-            members.append(1 == i ? "" : ",").append(i).append("=localhost:").append(ports[i - 1]).append(':')
-                .append(ports[i + 2]);
-        }
-        nodes[id - 1] = UkehiNode.launch(new NodeContext()
-            .memberId(id)
-            .members(members.toString())
-            .dataDirectoryName(directory.resolve("node-" + id).toString())
-            .segmentLength(2 * 1024 * 1024)
-            .stateMachine(new KvStateMachine()));
+        nodes[id - 1] = UkehiNode.launch(local.context(id, directory.resolve("node-" + id)));
     }
 
     private int run(final String... args)
@@ -67,7 +49,7 @@ class StaleReadTest
     /** Asks member 3 alone. */
     private int getStale(final String... more)
     {
-        final List<String> args = new ArrayList<>(List.of("get", "key", "--consistency", "stale", "-e", endpoint(3)));
+        final List<String> args = new ArrayList<>(List.of("get", "key", "--consistency", "stale", "-e", local.endpoint(3)));
         args.addAll(List.of(more));
         return run(args.toArray(new String[0]));
     }
@@ -90,7 +72,7 @@ class StaleReadTest
     private MemberStatus status(final int id)
     {
         try (UkehiClient client = UkehiClient.openForQueries(
-            new ClientContext().embeddedDriver(true).endpoints(endpoint(id))))
+            new ClientContext().embeddedDriver(true).endpoints(local.endpoint(id))))
         {
             return client.status(id, Duration.ofSeconds(20));
         }
@@ -119,7 +101,7 @@ class StaleReadTest
         {
             launch(i);
         }
-        final String all = endpoint(1) + "," + endpoint(2) + "," + endpoint(3);
+        final String all = local.endpoints();
         try
         {
             assertEquals(0, run("put", "key", "value", "-e", all, "--timeout", "30"), complaint);

@@ -1,14 +1,12 @@
 package io.ukehi.internal.cli;
 
+import io.ukehi.LocalMembers;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.cli.common.StandardOutput;
-import io.ukehi.internal.os.FreePorts;
 import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvCodec;
 import io.ukehi.kv.KvLock;
-import io.ukehi.kv.KvStateMachine;
-import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -56,14 +54,9 @@ class StoreCommandsTest
     @BeforeAll
     static void start()
     {
-        final int[] ports = FreePorts.pick(2);
-        endpoints = "1=localhost:" + ports[1];
-        node = UkehiNode.launch(new NodeContext()
-            .memberId(1)
-            .members("1=localhost:" + ports[0] + ":" + ports[1])
-            .segmentLength(2 * 1024 * 1024)
-            .dataDirectoryName(directory.resolve("node").toString())
-            .stateMachine(new KvStateMachine()));
+        final LocalMembers local = new LocalMembers(1);
+        endpoints = local.endpoints();
+        node = UkehiNode.launch(local.context(1, directory.resolve("node")));
     }
 
     @AfterAll

@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import io.aeron.Aeron;
 import io.aeron.driver.MediaDriver;
-import io.aeron.driver.ThreadingMode;
 import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.codecs.client.StatusReplyEncoder;
+import io.ukehi.internal.aeron.Drivers;
 import io.ukehi.internal.os.FreePorts;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,11 +106,7 @@ final class ClientFrontendHarness implements AutoCloseable
 
     static MediaDriver launchDriver()
     {
-        return MediaDriver.launch(new MediaDriver.Context()
-            .aeronDirectoryName(SystemUtil.tmpDirName() + "ukehi-frontend-" + UUID.randomUUID())
-            .threadingMode(ThreadingMode.SHARED)
-            .dirDeleteOnStart(true)
-            .dirDeleteOnShutdown(true)
+        return MediaDriver.launch(Drivers.context(SystemUtil.tmpDirName() + "ukehi-frontend-" + UUID.randomUUID())
             .publicationLingerTimeoutNs(TimeUnit.MILLISECONDS.toNanos(200))
             .errorHandler(ignored -> {}));
     }

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.driver.MediaDriver;
-import io.aeron.driver.ThreadingMode;
 import io.ukehi.internal.aeron.DriverSettings;
+import io.ukehi.internal.aeron.Drivers;
 import io.ukehi.internal.aeron.NetworkException;
 import io.ukehi.internal.aeron.driver.WaitForWork;
 import io.ukehi.internal.report.ErrorLog;
@@ -50,9 +50,7 @@ class NodeDriverTest
 
     private MediaDriver launchDriver()
     {
-        return MediaDriver.launch(new MediaDriver.Context()
-            .aeronDirectoryName(directory.resolve("driver").toString())
-            .threadingMode(ThreadingMode.SHARED).dirDeleteOnStart(true).dirDeleteOnShutdown(true));
+        return Drivers.launch(directory.resolve("driver").toString());
     }
 
     private void open(final boolean isExternal)
