@@ -3,7 +3,7 @@ package io.ukehi.node;
 import io.aeron.driver.MediaDriver;
 import io.ukehi.ProcessCluster;
 import io.ukehi.client.ClientContext;
-import io.ukehi.internal.aeron.Drivers;
+import io.ukehi.internal.aeron.TestDrivers;
 import io.ukehi.internal.os.Jvm;
 
 import java.io.IOException;
@@ -21,7 +21,7 @@ import static java.util.stream.Collectors.joining;
 final class CounterCluster extends ProcessCluster
 {
     private final int founders;
-    private final MediaDriver driver = Drivers.launch(aeronDirectory(0));
+    private final MediaDriver driver = TestDrivers.launch(aeronDirectory(0));
     private Class<?> program = CounterProcess.class;
 
     /** @param count of all nodes. */

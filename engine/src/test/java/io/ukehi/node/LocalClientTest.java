@@ -16,7 +16,7 @@ import io.ukehi.client.ClientConfigurationException;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.client.UkehiClientException;
-import io.ukehi.internal.aeron.Drivers;
+import io.ukehi.internal.aeron.TestDrivers;
 import io.ukehi.internal.aeron.driver.DriverFiles;
 import io.ukehi.internal.aeron.driver.NamedDirectory;
 import io.ukehi.internal.aeron.stream.GroupStreams;
@@ -204,7 +204,7 @@ class LocalClientTest
     void shouldUseAnExternalDriverForAllMembersAndItsOwnWhileThatIsDown() throws Exception
     {
         final String name = directory.resolve("external").toString();
-        final MediaDriver[] driver = {Drivers.launch(name)};
+        final MediaDriver[] driver = {TestDrivers.launch(name)};
         try (TestCluster cluster = new TestCluster(directory, 3).settings(node -> 1 != node.memberId() ? node :
             node.driverMode(DriverMode.EXTERNAL).aeronDirectoryName(name)).start())
         {
@@ -224,7 +224,7 @@ class LocalClientTest
                 new KvClient(client).put("b", "1");
                 assertTrue(hasOwnDriver());
 
-                driver[0] = Drivers.launch(name);
+                driver[0] = TestDrivers.launch(name);
                 awaitRoute(client, cluster, 1);
                 await(() -> !hasOwnDriver());
                 assertEquals(sessionId, client.sessionId());
@@ -246,7 +246,7 @@ class LocalClientTest
     void shouldPassOverAnotherProgramsDriverInTheDefaultDirectory() throws Exception
     {
         try (TestCluster cluster = new TestCluster(directory, 1).start();
-            MediaDriver other = Drivers.launch(CommonContext.getAeronDirectoryName()))
+            MediaDriver other = TestDrivers.launch(CommonContext.getAeronDirectoryName()))
         {
             final UkehiNode node = cluster.awaitLeader();
             assertTrue(NamedDirectory.isActive(other.aeronDirectoryName()));
@@ -266,7 +266,7 @@ class LocalClientTest
     void shouldNotTakeAnotherProgramsSubscriptionForItsMember() throws Exception
     {
         try (TestCluster cluster = new TestCluster(directory, 1);
-            MediaDriver other = Drivers.launch(CommonContext.getAeronDirectoryName());
+            MediaDriver other = TestDrivers.launch(CommonContext.getAeronDirectoryName());
             Aeron aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(other.aeronDirectoryName()));
             Subscription foreign = aeron.addSubscription("aeron:ipc", 101);
             UkehiClient client = UkehiClient.open(beside(cluster)))

@@ -11,7 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.aeron.driver.MediaDriver;
 import io.ukehi.Await;
 import io.ukehi.client.AsyncClient;
-import io.ukehi.internal.aeron.Drivers;
+import io.ukehi.internal.aeron.TestDrivers;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.raft.MemberState;
@@ -397,7 +397,7 @@ class NodeFailureTest
 
     private MediaDriver shared()
     {
-        return Drivers.launch(directory.resolve("shared").toString());
+        return TestDrivers.launch(directory.resolve("shared").toString());
     }
 
     @Test

@@ -4,7 +4,7 @@ import io.aeron.CommonContext;
 import io.aeron.driver.MediaDriver;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
-import io.ukehi.internal.aeron.Drivers;
+import io.ukehi.internal.aeron.TestDrivers;
 import io.ukehi.internal.os.Jvm;
 import io.ukehi.raft.ReadConsistency;
 import org.agrona.CloseHelper;
@@ -78,7 +78,7 @@ class DriverRestartTest
     @Test
     void shouldGoOnWithItsSessionWhenTheDriverIsStartedAgain()
     {
-        driver = Drivers.launch(directory);
+        driver = TestDrivers.launch(directory);
         final UkehiClient client = cluster.connect(context());
         final long sessionId = client.sessionId();
         final long first = offer(client);
@@ -91,7 +91,7 @@ class DriverRestartTest
         cluster.run(client, ends, 300);
         assertEquals(UkehiClient.NOT_CONNECTED, offer(client));
         cluster.node(2).handler = FakeNode.ECHO;
-        driver = Drivers.launch(directory);
+        driver = TestDrivers.launch(directory);
         cluster.await(client, ends, "the reply to what was in flight", () -> ends.has(second));
         assertEquals(Outcome.COMMITTED, ends.of(second).outcome());
         assertEquals(sessionId, client.sessionId());
@@ -126,7 +126,7 @@ class DriverRestartTest
     @Test
     void shouldEndQueriesThatWentDownWithTheDriver()
     {
-        driver = Drivers.launch(directory);
+        driver = TestDrivers.launch(directory);
         final UkehiClient client = cluster.connect(context());
         for (final FakeNode node : cluster.nodes)
         {
@@ -137,7 +137,7 @@ class DriverRestartTest
         final long id = client.offerQuery(ReadConsistency.LINEARIZABLE, UkehiClient.ANY_MEMBER, buffer, 0, 8);
         assertTrue(id > 0);
         driver.close();
-        driver = Drivers.launch(directory);
+        driver = TestDrivers.launch(directory);
         final List<QueryCode> codes = new ArrayList<>();
         final long startNs = System.nanoTime();
         while (codes.isEmpty() && System.nanoTime() - startNs < TimeUnit.SECONDS.toNanos(20))
@@ -183,7 +183,7 @@ class DriverRestartTest
     @Test
     void shouldNotDeleteTheFilesOfARunningDriver()
     {
-        driver = Drivers.launch(directory);
+        driver = TestDrivers.launch(directory);
         assertRefused("a media driver runs in " + directory + " already");
         assertTrue(CommonContext.newCncFile(directory).exists());
     }
@@ -208,7 +208,7 @@ class DriverRestartTest
     @Tag("long")
     void shouldBeClosedWithoutADriverAsWithOne()
     {
-        driver = Drivers.launch(directory);
+        driver = TestDrivers.launch(directory);
         final UkehiClient client = cluster.connect(context());
         driver.close();
         cluster.await(client, ends, "the loss", () -> UkehiClient.State.CONNECTING == client.state());

@@ -20,7 +20,7 @@ import io.ukehi.codecs.client.MessageHeaderEncoder;
 import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StatusRequestEncoder;
 import io.ukehi.codecs.client.SubscribeEncoder;
-import io.ukehi.internal.aeron.Drivers;
+import io.ukehi.internal.aeron.TestDrivers;
 import io.ukehi.internal.aeron.stream.MessageSeal;
 import io.ukehi.internal.raft.AckKind;
 import io.ukehi.internal.raft.VoteKind;
@@ -71,7 +71,7 @@ final class Intruder implements AutoCloseable
     {
         if (null == aeron)
         {
-            driver = MediaDriver.launch(Drivers.context(directory.toString())
+            driver = MediaDriver.launch(TestDrivers.context(directory.toString())
                 .termBufferSparseFile(true));
             aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName()));
         }

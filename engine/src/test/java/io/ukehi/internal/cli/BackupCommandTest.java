@@ -269,7 +269,8 @@ class BackupCommandTest
         final UkehiNode old = launch(3, members(0), root.resolve("old/node-3"), new KvStateMachine());
         launch(1, members(0), first, new KvStateMachine());
         launch(2, members(0), second, new KvStateMachine());
-        await(WAIT_S, () -> errors.stream().anyMatch(error -> error.getMessage().contains("belongs to cluster " + identity)));
+        await(WAIT_S,
+            () -> errors.stream().anyMatch(error -> error.getMessage().contains("belongs to cluster " + identity)));
         await(WAIT_S, () -> nodes[0].isLeader() || nodes[1].isLeader());
         assertEquals(-1, old.leaderId());
         assertEquals(1, run("status", "-e", endpoints(0)), () -> printed);

@@ -5,7 +5,7 @@ import io.aeron.driver.MediaDriver;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.ClusterStatus;
 import io.ukehi.client.UkehiClient;
-import io.ukehi.internal.aeron.Drivers;
+import io.ukehi.internal.aeron.TestDrivers;
 import io.ukehi.internal.cli.trial.DemoLoad;
 import io.ukehi.internal.cli.trial.DemoVerifier;
 import io.ukehi.internal.cli.trial.TrialCluster;
@@ -96,7 +96,7 @@ class ClusterProcessTest
     void shouldLoseNothingWhenAllMembersAreKilledAtOnce(final Durability durability) throws Exception
     {
         final String driverDirectory = CommonContext.generateRandomDirName();
-        try (MediaDriver driver = Drivers.launch(driverDirectory);
+        try (MediaDriver driver = TestDrivers.launch(driverDirectory);
             TrialCluster cluster = new TrialCluster(SIZE, directory, driver.aeronDirectoryName(), durability, null))
         {
             startAll(cluster);

@@ -9,7 +9,7 @@ import io.ukehi.client.Outcome;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.client.UkehiClientException;
 import io.ukehi.codecs.client.ReplyCode;
-import io.ukehi.internal.aeron.Drivers;
+import io.ukehi.internal.aeron.TestDrivers;
 import io.ukehi.internal.cli.trial.DemoLoad;
 import io.ukehi.internal.cli.trial.TrialCluster;
 import io.ukehi.kv.KvCodec;
@@ -59,7 +59,7 @@ final class SnapshotWorkbench implements AutoCloseable
     {
         this.directory = directory;
         final String driverDirectory = CommonContext.generateRandomDirName();
-        driver = MediaDriver.launch(Drivers.context(driverDirectory)
+        driver = MediaDriver.launch(TestDrivers.context(driverDirectory)
             .sharedIdleStrategy(new BackoffIdleStrategy(20, 50, 1_000, 100_000)));
         cluster = new TrialCluster(SIZE, directory, driverDirectory, Durability.BATCH, null)
             .setting("ukehi.max.command.length", MAX_LENGTH + 1024)

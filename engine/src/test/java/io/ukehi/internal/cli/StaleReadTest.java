@@ -49,7 +49,8 @@ class StaleReadTest
     /** Asks member 3 alone. */
     private int getStale(final String... more)
     {
-        final List<String> args = new ArrayList<>(List.of("get", "key", "--consistency", "stale", "-e", local.endpoint(3)));
+        final List<String> args =
+            new ArrayList<>(List.of("get", "key", "--consistency", "stale", "-e", local.endpoint(3)));
         args.addAll(List.of(more));
         return run(args.toArray(new String[0]));
     }

@@ -29,7 +29,8 @@ class FullTmpfsTest
     @EnumSource(names = {"STAGED", "SHARED", "SHARED_UNSYNCED"})
     void shouldRefuseASegmentWhereverTheRoomEnds(final Storage.Mapping mapping) throws Exception
     {
-        assumeTrue(0 == exitCodeOf("mount", "-t", "tmpfs", "-o", "size=128k", "tmpfs", mount.toString()), "cannot mount");
+        assumeTrue(0 == exitCodeOf("mount", "-t", "tmpfs", "-o", "size=128k", "tmpfs", mount.toString()),
+            "cannot mount");
         try (FileStorage storage = FileStorage.open(mount); StorageFile file = storage.create("a", LENGTH, mapping))
         {
             for (int kib = 256; kib < 2 * LENGTH / 1024; kib += 128)

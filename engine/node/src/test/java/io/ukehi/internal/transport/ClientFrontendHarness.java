@@ -9,7 +9,7 @@ import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.codecs.client.StatusReplyEncoder;
-import io.ukehi.internal.aeron.Drivers;
+import io.ukehi.internal.aeron.TestDrivers;
 import io.ukehi.internal.os.FreePorts;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,7 +106,7 @@ final class ClientFrontendHarness implements AutoCloseable
 
     static MediaDriver launchDriver()
     {
-        return MediaDriver.launch(Drivers.context(SystemUtil.tmpDirName() + "ukehi-frontend-" + UUID.randomUUID())
+        return MediaDriver.launch(TestDrivers.context(SystemUtil.tmpDirName() + "ukehi-frontend-" + UUID.randomUUID())
             .publicationLingerTimeoutNs(TimeUnit.MILLISECONDS.toNanos(200))
             .errorHandler(ignored -> {}));
     }

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.driver.MediaDriver;
 import io.ukehi.internal.aeron.DriverSettings;
-import io.ukehi.internal.aeron.Drivers;
 import io.ukehi.internal.aeron.NetworkException;
+import io.ukehi.internal.aeron.TestDrivers;
 import io.ukehi.internal.aeron.driver.WaitForWork;
 import io.ukehi.internal.report.ErrorLog;
 import java.io.File;
@@ -50,7 +50,7 @@ class NodeDriverTest
 
     private MediaDriver launchDriver()
     {
-        return Drivers.launch(directory.resolve("driver").toString());
+        return TestDrivers.launch(directory.resolve("driver").toString());
     }
 
     private void open(final boolean isExternal)

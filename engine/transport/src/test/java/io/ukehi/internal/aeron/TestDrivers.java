@@ -4,9 +4,9 @@ import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 
 /** Media drivers for tests: with one thread, and a directory that is deleted at the start and at the end. */
-public final class Drivers
+public final class TestDrivers
 {
-    private Drivers()
+    private TestDrivers()
     {
     }
 
