@@ -14,8 +14,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -46,6 +44,7 @@ class OutputTest
     private final String endpoint = local.endpoints();
     private UkehiNode node;
     private byte[] printed;
+    private String complaint;
 
     @BeforeEach
     void launch()
@@ -63,6 +62,7 @@ class OutputTest
     {
         final Tool.Result result = Tool.apart(input, args);
         printed = result.bytes();
+        complaint = result.complaint();
         return result.code();
     }
 
@@ -172,34 +172,19 @@ class OutputTest
             final String lines = "{\"key\":\"a\",\"value\":\"1\"}\n\n{\"key\":\"a\",\"value\":\"2\"}\n";
             assertEquals(0, run(lines.getBytes(UTF_8), "import", "-e", endpoint));
             assertEquals("2", store.get("a"));
-            final PrintStream err = System.err;
-            final ByteArrayOutputStream errors = new ByteArrayOutputStream();
-            System.setErr(new PrintStream(errors, true, UTF_8));
             assertNotEquals(0, run((lines + "{\"key\":\"b\"}").getBytes(UTF_8), "import", "-e", endpoint));
-            System.setErr(new PrintStream(errors, true, UTF_8));
+            assertTrue(complaint.contains("line 4 is not as"), complaint);
             assertNotEquals(0, run("{\"key\":\"lock\",\"value\":\"\"}".getBytes(UTF_8), "import", "-e", endpoint));
-            System.setErr(err);
-            assertTrue(errors.toString(UTF_8).contains("line 4 is not as"), errors.toString(UTF_8));
-            assertTrue(errors.toString(UTF_8).contains("line 1: there is a lock"), errors.toString(UTF_8));
+            assertTrue(complaint.contains("line 1: there is a lock"), complaint);
         }
     }
 
     /** What an import prints as its result or its failure. An apostrophe stands for a quotation mark. */
     private String imported(final int code, final String lines, final Charset charset)
     {
-        final PrintStream err = System.err;
-        final ByteArrayOutputStream errors = new ByteArrayOutputStream();
-        System.setErr(new PrintStream(errors, true, UTF_8));
-        try
-        {
-            assertEquals(code, run(lines.replace('\'', '"').getBytes(charset), "import", "-e", endpoint),
-                () -> lines + errors.toString(UTF_8));
-        }
-        finally
-        {
-            System.setErr(err);
-        }
-        return (new String(printed, UTF_8) + errors.toString(UTF_8)).strip();
+        assertEquals(code, run(lines.replace('\'', '"').getBytes(charset), "import", "-e", endpoint),
+            () -> lines + complaint);
+        return (new String(printed, UTF_8) + complaint).strip();
     }
 
     @Test
