@@ -326,6 +326,31 @@ public final class UkehiClient implements AutoCloseable
     }
 
     /**
+     * Makes the cluster keep replies for the name's next holder, although their listener has returned. That is for a
+     * sender that hands replies on, and learns later that they were handled. Call it again as they are handled: the
+     * kept replies count against the session's limits, so they hold back further commands. It brings back no reply that
+     * the client has confirmed before.
+     *
+     * @param correlationId of the first command whose reply is not handled, which may be a future one; 0 also keeps
+     *                      {@link Sender#newestReplies()} and {@link Sender#newestFailures()}.
+     * @throws IllegalStateException if the client has not had a {@link #sender() sender's name} yet.
+     */
+    public void keepRepliesFrom(final long correlationId)
+    {
+        core.checkThread();
+        checkNamed(settings);
+        if (!session.name().wasTaken())
+        {
+            throw new IllegalStateException("the client has no name yet: call sender() first");
+        }
+        if (correlationId < 0)
+        {
+            throw new IllegalArgumentException("a correlation id is 0 or more: " + correlationId);
+        }
+        session.keepRepliesFrom(correlationId);
+    }
+
+    /**
      * Sends the accepted commands, as far as possible now. {@link #poll} does so too; call this if other work comes
      * before the next poll. A long command goes in parts, and further calls of either method send those for which
      * the connection has no room now.

@@ -64,6 +64,8 @@ final class CommandSender
      * correlation id.
      */
     private long baseId;
+    /** Number of the oldest reply that the name's earlier holders have left. */
+    private long firstInherited = 1;
 
     CommandSender(
         final ClientSettings settings,
@@ -137,9 +139,16 @@ final class CommandSender
     void continueAfter(final long lastSequence, final long firstKept)
     {
         window.startAt(lastSequence + 1);
+        firstInherited = firstKept;
         unhandled.inherited(firstKept);
         baseId = -lastSequence;
         sentTo = window.next();
+    }
+
+    void keepRepliesFrom(final long correlationId)
+    {
+        // The base of a name is 0 or less, so a very high id would overflow.
+        unhandled.handedOn(0 == correlationId ? firstInherited : Math.min(correlationId, Long.MAX_VALUE / 2) - baseId);
     }
 
     /** The commands that have not ended belong to a name's next session from now on. */

@@ -85,7 +85,7 @@ public final class HeldName implements Sender, Naming
     }
 
     /** Whether this client has had the name. */
-    boolean wasTaken()
+    public boolean wasTaken()
     {
         return 0 != sessionId;
     }

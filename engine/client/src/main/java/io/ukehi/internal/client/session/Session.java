@@ -152,6 +152,12 @@ public final class Session
         commands.forget(correlationId, isEarly);
     }
 
+    /** As {@code UkehiClient.keepRepliesFrom}. The client must have had its name. */
+    public void keepRepliesFrom(final long correlationId)
+    {
+        commands.keepRepliesFrom(correlationId);
+    }
+
     /** With a leader: sends the commands that are due. Returns their number. */
     public int flush()
     {

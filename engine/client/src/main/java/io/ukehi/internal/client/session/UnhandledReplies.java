@@ -27,6 +27,8 @@ public final class UnhandledReplies
     private long returned = NONE;
     /** The callbacks of its future have not returned. */
     private long inCallbacks = NONE;
+    /** The program has handed it on, and says itself when it is handled. */
+    private long handedOn = NONE;
     /** Its outcome was reported as unknown, so the client drops its reply. */
     private long unknown = NONE;
     private long unknownNs;
@@ -35,7 +37,8 @@ public final class UnhandledReplies
     /** The first command whose reply the members must keep; {@link #NONE} if the client may confirm all that it has. */
     long first()
     {
-        return Math.min(Math.min(inherited, inListener), Math.min(Math.min(returned, inCallbacks), unknown));
+        final long ofProgram = Math.min(Math.min(inListener, returned), Math.min(inCallbacks, handedOn));
+        return Math.min(ofProgram, Math.min(inherited, unknown));
     }
 
     void inherited(final long from)
@@ -46,6 +49,11 @@ public final class UnhandledReplies
     public void inCallbacks(final long from)
     {
         inCallbacks = from;
+    }
+
+    void handedOn(final long from)
+    {
+        handedOn = from;
     }
 
     void beforeListener(final long sequence)
