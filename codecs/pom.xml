@@ -5,7 +5,7 @@
     <parent><groupId>io.ukehi</groupId><artifactId>ukehi-parent</artifactId><version>0.6.0-SNAPSHOT</version></parent>
     <artifactId>ukehi-codecs</artifactId>
     <name>Ukehi codecs</name>
-    <description>SBE schemas of peer messages, client messages and entry payloads; flyweights are generated here at build time.</description>
+    <description>SBE schemas of peer messages, client messages, entry payloads and the relay's messages; flyweights are generated here at build time.</description>
 
     <dependencies>
         <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId></dependency>
@@ -16,15 +16,17 @@
             <plugin>
                 <groupId>org.codehaus.mojo</groupId>
                 <artifactId>exec-maven-plugin</artifactId>
+                <configuration>
+                    <includeProjectDependencies>false</includeProjectDependencies>
+                    <includePluginDependencies>true</includePluginDependencies>
+                    <mainClass>uk.co.real_logic.sbe.SbeTool</mainClass>
+                </configuration>
                 <executions>
                     <execution>
                         <id>sbe</id>
                         <phase>generate-sources</phase>
                         <goals><goal>java</goal></goals>
                         <configuration>
-                            <includeProjectDependencies>false</includeProjectDependencies>
-                            <includePluginDependencies>true</includePluginDependencies>
-                            <mainClass>uk.co.real_logic.sbe.SbeTool</mainClass>
                             <systemProperties>
                                 <systemProperty><key>sbe.output.dir</key><value>${project.build.directory}/generated-sources/sbe</value></systemProperty>
                                 <systemProperty><key>sbe.target.language</key><value>Java</value></systemProperty>
@@ -34,7 +36,16 @@
                                 <argument>${project.basedir}/src/main/resources/sbe/peer-messages.xml</argument>
                                 <argument>${project.basedir}/src/main/resources/sbe/client-messages.xml</argument>
                                 <argument>${project.basedir}/src/main/resources/sbe/entry-payloads.xml</argument>
+                                <argument>${project.basedir}/src/main/resources/sbe/relay-messages.xml</argument>
                             </arguments>
+                        </configuration>
+                    </execution>
+                    <execution>
+                        <!-- Users run it by hand for other languages: exec:java@relay -Dsbe.target.language=C -Dsbe.output.dir=DIRECTORY -->
+                        <id>relay</id>
+                        <configuration>
+                            <systemProperties><systemProperty><key>sbe.target.namespace</key><value>relay</value></systemProperty></systemProperties>
+                            <arguments><argument>${project.basedir}/src/main/resources/sbe/relay-messages.xml</argument></arguments>
                         </configuration>
                     </execution>
                 </executions>

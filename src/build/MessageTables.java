@@ -28,7 +28,7 @@ public final class MessageTables
     public static void main(final String[] args) throws IOException, ParserConfigurationException, SAXException
     {
         final MessageTables tables = new MessageTables();
-        for (final String name : List.of("client-messages.xml", "peer-messages.xml"))
+        for (final String name : List.of("client-messages.xml", "peer-messages.xml", "relay-messages.xml"))
         {
             tables.addSchema(DocumentBuilderFactory.newInstance().newDocumentBuilder()
                 .parse(Path.of(args[0], name).toFile()).getDocumentElement());

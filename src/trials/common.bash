@@ -32,7 +32,7 @@ failed=0
 good() { echo "good: $*"; }
 bad() { echo "BAD: $*"; failed=1; }
 
-# Ends a trial that this machine cannot run. all.sh and LastReleaseTest know it by these words.
+# Ends a trial that this machine cannot run. all.sh and TrialsTest know it by these words.
 lacks() { echo "this trial needs $*" >&2; exit 2; }
 
 # A need is "root", a program, or a variable with the path of a program.

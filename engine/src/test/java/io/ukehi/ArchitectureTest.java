@@ -67,7 +67,7 @@ class ArchitectureTest
         "internal.replica", "internal.http", "internal.cli", "internal.client", "internal.security", "internal.service",
         "internal.tcp", "internal.connection", "internal.events", "internal.thread", "internal.shm",
         "internal.inspect", "internal.checks", "internal.archive", "replay", "metrics", "typed", "internal.report",
-        "internal.bridge");
+        "internal.bridge", "internal.relay");
 
     /** Without threads, locks and randomness of their own. */
     private static final List<String> RULES_AND_STATE = List.of(
@@ -80,7 +80,8 @@ class ArchitectureTest
     private static final String[] THREADED = {
         packageOf("node"), packageOf("client"), packageOf("tap"), packageOf("internal.cli"),
         packageOf("internal.client"), packageOf("internal.http"), packageOf("internal.aeron"),
-        packageOf("internal.security"), packageOf("bridge"), packageOf("internal.tcp"), packageOf("internal.thread")};
+        packageOf("internal.security"), packageOf("bridge"), packageOf("internal.tcp"), packageOf("internal.thread"),
+        packageOf("internal.relay")};
     private static final JavaClasses ENGINE = new ClassFileImporter()
         .withImportOption(new ImportOption.DoNotIncludeTests())
         // The fixtures of the modules' tests.
@@ -153,6 +154,7 @@ class ArchitectureTest
         "internal.cli.load,     'client codecs.client kv raft statemachine tap internal', 'agrona histogram json " +
             "management picocli'",
         "internal.cli.trial,    'check client codecs.client kv log raft statemachine tap internal', 'agrona histogram'",
+        "internal.relay,        'client once raft codecs.client codecs.relay', 'agrona aeron'",
         "cli,                   'internal.cli', ''",
         "codecs,                '', 'agrona'",
     })
@@ -380,7 +382,7 @@ class ArchitectureTest
         noClasses().that().resideOutsideOfPackages(
             packageOf("node"), packageOf("client"), packageOf("internal.cli"), packageOf("internal.client"),
             packageOf("internal.security"), packageOf("internal.aeron"), packageOf("internal.http"),
-            packageOf("bridge"), packageOf("internal.tcp"), packageOf("testkit"))
+            packageOf("bridge"), packageOf("internal.tcp"), packageOf("testkit"), packageOf("internal.relay"))
             .and().doNotBelongToAnyOf(EventLine.class, EventHistory.class)
             // A person's "14:01" depends on the present day.
             .and().doNotHaveFullyQualifiedName("io.ukehi.replay.Replay")

@@ -33,7 +33,7 @@ class TutorialTest
         final Matcher version =
             Pattern.compile("<version>(.+?)<").matcher(Files.readString(examples.resolve("pom.xml")));
         assertTrue(version.find());
-        for (final String name : List.of("wallet", "ledger", "order-book", "topic-link"))
+        for (final String name : List.of("wallet", "ledger", "order-book", "topic-link", "relay-counter"))
         {
             final String pom = Files.readString(examples.resolve(name).resolve("pom.xml"));
             assertTrue(pom.contains("ukehi.version>" + version.group(1)), name);

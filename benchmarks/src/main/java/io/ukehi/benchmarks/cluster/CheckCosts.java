@@ -80,7 +80,7 @@ final class CheckCosts implements Callable<Integer>
     private static ClosedLoop echoes(final UkehiClient client)
     {
         final UnsafeBuffer command = new UnsafeBuffer(new byte[COMMAND_LENGTH]);
-        return new ClosedLoop(client)
+        return new ClientLoop(client)
         {
             @Override
             long offer()

@@ -1,36 +1,23 @@
 package io.ukehi.benchmarks.cluster;
 
 import io.ukehi.benchmarks.Turns;
-import io.ukehi.client.Outcome;
-import io.ukehi.client.ReplyListener;
-import io.ukehi.client.UkehiClient;
-import io.ukehi.codecs.client.ReplyCode;
-import java.util.concurrent.TimeUnit;
-import org.agrona.DirectBuffer;
 
-/** A closed loop of commands through one client. */
-abstract class ClosedLoop implements ReplyListener
+import java.util.concurrent.TimeUnit;
+
+/** A closed loop of commands. */
+abstract class ClosedLoop
 {
     /** The commands in flight at the highest rate. */
     static final int MANY = 4096;
 
-    final UkehiClient client;
     long sentCount;
+    long endedCount;
 
-    private long endedCount;
-
-    ClosedLoop(final UkehiClient client)
-    {
-        this.client = client;
-    }
-
-    /** Offers the command that follows {@link #sentCount} others, and returns the client's result. */
+    /** Offers the command that follows {@link #sentCount} others, and returns a number above 0 if it was taken. */
     abstract long offer();
 
-    /** Throws if a reply is wrong. The default accepts every reply. */
-    void check(final DirectBuffer reply, final int offset, final int length)
-    {
-    }
+    /** Adds the replies to {@link #endedCount}, and idles if there are none. */
+    abstract void poll();
 
     double rate(final long turnMs)
     {
@@ -67,27 +54,8 @@ abstract class ClosedLoop implements ReplyListener
                 sentCount++;
             }
             isSending = sentCount - first < maxCount && System.nanoTime() - endNs < 0;
-            client.idleStrategy().idle(client.poll(this));
+            poll();
         }
         return sentCount - first;
-    }
-
-    @Override
-    public void onReply(
-        final long correlationId,
-        final Outcome outcome,
-        final ReplyCode code,
-        final long index,
-        final long token,
-        final DirectBuffer buffer,
-        final int offset,
-        final int length)
-    {
-        if (ReplyCode.COMMITTED != code)
-        {
-            throw new IllegalStateException("a command has ended as " + outcome + " with " + code);
-        }
-        check(buffer, offset, length);
-        endedCount++;
     }
 }

@@ -36,7 +36,7 @@ import picocli.CommandLine.Spec;
     description = "Measures whole clusters on this machine: latency and rate of Ukehi and of others, side by side.",
     footer = "%n\"ukehi bench jmh\" measures single components with JMH, and has its own --help.",
     subcommands = {
-        HostMember.class, HostLoad.class, OnceCosts.class, LedgerRates.class, CheckCosts.class,
+        HostMember.class, HostLoad.class, OnceCosts.class, LedgerRates.class, CheckCosts.class, RelayCosts.class,
         RecoveryBenchmark.class, WalletBenchmark.class, ApplyBenchmark.class},
     mixinStandardHelpOptions = true,
     showDefaultValues = true)

@@ -72,7 +72,7 @@ final class LedgerRates implements Callable<Integer>
     static ClosedLoop transfers(final UkehiClient client, final LedgerKind kind, final int accounts)
     {
         final UnsafeBuffer command = new UnsafeBuffer(new byte[LedgerKind.MAX_COMMAND_LENGTH]);
-        final ClosedLoop load = new ClosedLoop(client)
+        final ClosedLoop load = new ClientLoop(client)
         {
             @Override
             long offer()

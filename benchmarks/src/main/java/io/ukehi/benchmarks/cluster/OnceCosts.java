@@ -139,7 +139,7 @@ final class OnceCosts implements Callable<Integer>
         return clusters.launch(size, context -> settings.apply(context.stateMachine(new EchoStateMachine(false))));
     }
 
-    private static final class Load extends ClosedLoop
+    private static final class Load extends ClientLoop
     {
         /** Null for commands with neither number nor key. */
         private final Part kind;

@@ -9,24 +9,26 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Members and clients of the last release work together with those of this one, as real processes. */
-class LastReleaseTest
+/** The trials that every change must pass. */
+class TrialsTest
 {
     private static final int CANNOT_RUN = 2;
     private static final long TIMEOUT_MINUTES = 15;
 
-    @Test
+    @ParameterizedTest
+    @CsvSource({"rolling-upgrade.sh, writes are there", "relay-kills.sh, each once and in order"})
     @Tag("long")
     @EnabledOnOs(OS.LINUX)
-    void shouldLoseNothingInARollingUpgrade(@TempDir final Path directory) throws Exception
+    void shouldBeGood(final String script, final String verdict, @TempDir final Path directory) throws Exception
     {
         final Path output = directory.resolve("output.txt");
-        final ProcessBuilder builder = new ProcessBuilder(Path.of("rolling-upgrade.sh").toAbsolutePath().toString())
+        final ProcessBuilder builder = new ProcessBuilder(Path.of(script).toAbsolutePath().toString())
             .redirectErrorStream(true).redirectOutput(output.toFile());
         builder.environment().putAll(Map.of("JAVA_HOME", System.getProperty("java.home"), "LOGS", "1"));
         final Process trial = builder.start();
@@ -37,7 +39,7 @@ class LastReleaseTest
             assertTrue(hasEnded, said);
             assumeFalse(CANNOT_RUN == trial.exitValue() && said.startsWith("this trial needs"), said);
             assertEquals(0, trial.exitValue(), said);
-            assertTrue(said.contains("writes are there"), said);
+            assertTrue(said.contains(verdict), said);
         }
         finally
         {

@@ -92,6 +92,7 @@ final class RootCommand
         COMMANDS.put("archive", ArchiveCommand.class);
         COMMANDS.put("restore", RestoreCommand.class);
         COMMANDS.put("replay", ReplayCommand.class);
+        COMMANDS.put("relay", RelayCommand.class);
         COMMANDS.put("bridge", BridgeCommand.class);
         COMMANDS.put("wal", WalCommand.class);
         COMMANDS.put("recover-quorum", RecoverQuorumCommand.class);

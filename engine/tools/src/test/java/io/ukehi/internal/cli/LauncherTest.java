@@ -224,6 +224,19 @@ class LauncherTest
         assertFalse(arguments.contains("-Xmx"), arguments);
     }
 
+    @ParameterizedTest
+    @CsvSource({"node, true, false", "relay, false, false", "status, false, true"})
+    @Tag("long")
+    void shouldChooseTheCompilersFlagsByTheCommand(final String command, final boolean isMember, final boolean isBrief)
+        throws Exception
+    {
+        assertEnds(launch(
+            Map.of("UKEHI_NO_BUILD", "1", "JAVA_HOME", JDK, "UKEHI_JAVA_OPTS", "-XX:+PrintCommandLineFlags"), command));
+        final String said = Files.readString(output);
+        assertEquals(isMember, said.contains("dontinline,io.ukehi.*::doWork"), said);
+        assertEquals(isBrief, said.contains("TieredStopAtLevel=1"), said);
+    }
+
     /** They come last, so that a jar with another Aeron in it does not replace the launcher's. */
     @ParameterizedTest
     @CsvSource({

@@ -1,0 +1,163 @@
+package io.ukehi.internal.cli;
+
+import io.aeron.Aeron;
+import io.aeron.RethrowingErrorHandler;
+import io.aeron.driver.Configuration;
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.ThreadingMode;
+import io.ukehi.client.ClientContext;
+import io.ukehi.client.SenderException;
+import io.ukehi.internal.aeron.driver.DriverLaunch;
+import io.ukehi.internal.aeron.driver.DriverThreads;
+import io.ukehi.internal.aeron.driver.EmbeddedDriver;
+import io.ukehi.internal.aeron.driver.NamedDirectory;
+import io.ukehi.internal.cli.common.ClusterOptions;
+import io.ukehi.internal.cli.common.StopSignal;
+import io.ukehi.internal.client.link.ClientEndpoint;
+import io.ukehi.internal.events.EventLine;
+import io.ukehi.internal.os.FileErrors;
+import io.ukehi.internal.relay.Relay;
+import io.ukehi.internal.shm.DriverDirectory;
+import io.ukehi.once.Sender;
+import org.agrona.concurrent.BackoffIdleStrategy;
+import org.agrona.concurrent.NoOpLock;
+import org.agrona.concurrent.YieldingIdleStrategy;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+
+/** {@code ukehi relay}: the options, the media driver and the exit codes of a {@link Relay}. */
+@Command(
+    name = "relay",
+    description = "Lets a program in any language send commands and queries through Aeron IPC.",
+    footer = "Exits with 3 if another process has taken the sender's name.")
+final class RelayCommand implements Callable<Integer>
+{
+    private static final int EXIT_OVERTAKEN = 3;
+    /** About a millisecond, in which a program usually sends its next command. */
+    private static final int YIELDS = 2000;
+    private static final long MIN_PARK_NS = TimeUnit.MICROSECONDS.toNanos(50);
+    private static final long MAX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    @Spec
+    private CommandSpec spec;
+
+    @Option(names = "--sender", required = true, paramLabel = "NAME",
+        description = "The name under which the cluster remembers the program's last number and its replies.")
+    private String sender;
+
+    @Option(names = "--aeron-dir", required = true, paramLabel = "DIRECTORY",
+        description = "Directory of the media driver that the program uses. Only this user can enter it.")
+    private Path directory;
+
+    @Option(names = "--external-driver",
+        description = "Use the media driver that runs in that directory, and launch none.")
+    private boolean isDriverExternal;
+
+    @Option(names = "--stream", paramLabel = "ID",
+        description = "The stream of the program's requests. Replies have the next id. Default: ${DEFAULT-VALUE}.")
+    private int streamId = 9001;
+
+    @Option(names = "--never-sleep", description = "Poll all the time. Otherwise an idle relay sleeps for up to 1 ms.")
+    private boolean isNeverSleeping;
+
+    @Mixin
+    private final ClusterOptions cluster = new ClusterOptions();
+
+    @Override
+    public Integer call() throws IOException
+    {
+        if (!Sender.isName(sender))
+        {
+            throw new ParameterException(spec.commandLine(), "--sender must have " + Sender.NAME_RULE);
+        }
+        if (streamId < 1 || Integer.MAX_VALUE == streamId)
+        {
+            throw new ParameterException(spec.commandLine(), "--stream must be from 1 to " + (Integer.MAX_VALUE - 1));
+        }
+        final Relay.Settings settings = new Relay.Settings(this::client, streamId, client().conclude().termLength(),
+            isNeverSleeping ? new YieldingIdleStrategy() : new BackoffIdleStrategy(0, YIELDS, MIN_PARK_NS, MAX_PARK_NS),
+            RelayCommand::log);
+        final String name = directory.toAbsolutePath().toString();
+        try (StopSignal signal = new StopSignal();
+            DriverDirectory own = isDriverExternal ? null : take(name);
+            MediaDriver driver = null == own ? null : launch(own, settings.termLength());
+            Aeron aeron = connect(name, driver);
+            Relay relay = new Relay(
+                aeron, null == driver ? () -> 0 : driver.sharedAgentInvoker()::invoke, settings, signal::isAsked))
+        {
+            log("reads stream " + streamId + " and writes stream " + (streamId + 1) + " in " + name);
+            relay.run();
+            return 0;
+        }
+        catch (final SenderException ex)
+        {
+            log(ex.getMessage());
+            return null == ex.successor() ? 1 : EXIT_OVERTAKEN;
+        }
+    }
+
+    private ClientContext client()
+    {
+        final ClientContext context = cluster.given().sender(sender);
+        final boolean hasOwnDriver = context.embeddedDriver() || ClientEndpoint.hasIpc(context.endpoints());
+        return context.useDriverInvoker(hasOwnDriver);
+    }
+
+    private static DriverDirectory take(final String name)
+    {
+        try
+        {
+            return NamedDirectory.take(name);
+        }
+        catch (final IOException ex)
+        {
+            throw new IllegalStateException(
+                FileErrors.explain(ex) + ". Name another directory in --aeron-dir, or add --external-driver");
+        }
+    }
+
+    private static MediaDriver launch(final DriverDirectory own, final int termLength)
+    {
+        return DriverLaunch.launch(new MediaDriver.Context()
+            .threadingMode(ThreadingMode.INVOKER)
+            .ipcTermBufferLength(termLength)
+            .termBufferSparseFile(true)
+            .counterValuesBufferLength(Configuration.COUNTERS_VALUES_BUFFER_LENGTH_MIN)
+            .lowStorageWarningThreshold(0)
+            .errorHandler(RelayCommand::onError), own, true);
+    }
+
+    /** @param driver null if it is external. */
+    private static Aeron connect(final String name, final MediaDriver driver)
+    {
+        final String noDriver = null == driver ? NamedDirectory.whyNoDriver(name) : null;
+        if (null != noDriver)
+        {
+            throw new IllegalStateException(noDriver + ". Start one, or leave out --external-driver");
+        }
+        final Aeron.Context context = null == driver ? new Aeron.Context().aeronDirectoryName(name) :
+            EmbeddedDriver.clientContext(name, new DriverThreads(false)).driverAgentInvoker(
+                driver.sharedAgentInvoker());
+        return Aeron.connect(context.useConductorAgentInvoker(true).clientLock(NoOpLock.INSTANCE)
+            .errorHandler(RelayCommand::onError).subscriberErrorHandler(RethrowingErrorHandler.INSTANCE));
+    }
+
+    private static void onError(final Throwable error)
+    {
+        log(EventLine.describe(error));
+    }
+
+    private static void log(final String text)
+    {
+        text.lines().forEach(line -> System.err.println(EventLine.printable("ukehi relay: " + line)));
+    }
+}
