@@ -58,6 +58,11 @@ static void on_message(void *clientd, const uint8_t *buffer, size_t length, aero
     {
         struct relay_resumed resumed;
         next = relay_resumed_lastNumber(DECODE(resumed)) + 1;
+        if (next != *handled + 1)
+        {
+            fprintf(stderr, "the file is not of this cluster, which expects number %" PRId64 "\n", next);
+            exit(1);
+        }
     }
     else if (relay_detached_sbe_template_id() == template_id)
     {
@@ -73,7 +78,7 @@ static aeron_exclusive_publication_t *add_publication(aeron_t *aeron, int32_t *s
     aeron_async_add_exclusive_publication_t *async;
     aeron_exclusive_publication_t *publication = NULL;
     aeron_publication_constants_t constants;
-    int result = aeron_async_add_exclusive_publication(&async, aeron, "aeron:ipc", STREAM_ID);
+    int result = aeron_async_add_exclusive_publication(&async, aeron, "aeron:ipc?term-length=256k", STREAM_ID);
     while (0 == result && aeron_main_do_work(aeron) >= 0 && !aeron_is_closed(aeron))
     {
         result = aeron_async_add_exclusive_publication_poll(&publication, async);

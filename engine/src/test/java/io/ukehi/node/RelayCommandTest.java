@@ -68,6 +68,25 @@ class RelayCommandTest
         }
     }
 
+    @Test
+    void shouldRelayToTheGroupThatTheUserHasChosen() throws Exception
+    {
+        final LocalMembers local = new LocalMembers(1);
+        final Path driver = directory.resolve("driver");
+        try (UkehiGroups groups = UkehiGroups.launch(
+            id -> local.context(1, directory.resolve("data")).groups(2).stateMachine(new EchoStateMachine(false)));
+            Child relay =
+                new Child(Jvm.brief().program(UkehiTool.class, "relay", "--sender", "a", "--aeron-dir", driver,
+                "--stream", RelayProgram.STREAM_ID, "-e", local.endpoints(), "--group", 1)))
+        {
+            relay.awaitOutput("reads stream");
+            exchange(driver, 1, "resumed 0");
+            assertTrue(Tool.run(0, "senders", "-e", local.endpoints(), "--group", "1").contains("\na "));
+            assertTrue(Tool.run(1, "relay", "--sender", "a", "--aeron-dir", driver + "2", "-e", local.endpoints())
+                .contains("each member has " + groups.count() + " groups: choose one with --group"));
+        }
+    }
+
     private static void exchange(final Path driver, final long number, final String... resumed)
     {
         try (Aeron aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.toString())))

@@ -2,7 +2,6 @@ package io.ukehi.node;
 
 import com.sun.management.ThreadMXBean;
 import io.aeron.Aeron;
-import org.junit.jupiter.params.provider.Arguments;
 import io.aeron.RethrowingErrorHandler;
 import io.aeron.driver.MediaDriver;
 import io.ukehi.client.ClientContext;
@@ -23,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -34,6 +34,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -43,6 +44,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 import static io.ukehi.Await.await;
+import static java.util.stream.Collectors.toSet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -55,6 +57,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class RelayTest
 {
     private static final int WINDOW = 64;
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private final AtomicLong applied = new AtomicLong();
     private final List<AutoCloseable> open = new ArrayList<>();
@@ -62,7 +65,6 @@ class RelayTest
     private String driverName;
     private Aeron aeron;
     private Running relay;
-    private Duration timeout = Duration.ofSeconds(30);
 
     /** Answers with the command. The command "fail" fails. */
     private final class Echo implements StateMachine
@@ -108,7 +110,7 @@ class RelayTest
             open.add(own);
             final Relay.Settings settings = new Relay.Settings(
                 () -> new ClientContext().aeronDirectoryName(driverName).endpoints(cluster.endpoints()).sender("a")
-                    .maxOutstanding(WINDOW).messageTimeoutNs(timeout.toNanos()),
+                    .maxOutstanding(WINDOW).messageTimeoutNs(TIMEOUT.toNanos()),
                 streamId, 64 * 1024, new BackoffIdleStrategy(), text -> {});
             final Relay running = new Relay(own, () -> 0, settings, () -> isStopAsked);
             thread = Thread.ofPlatform().start(() ->
@@ -340,26 +342,46 @@ class RelayTest
     @Test
     void shouldSayThatTheClusterOrTheRelayIsAway()
     {
-        timeout = Duration.ofSeconds(2);
-        restartRelay();
         RelayProgram program = attach(0, "resumed 0");
         awaitHeartbeat(program, true);
         cluster.stop(1);
+        awaitHeartbeat(program, false);
         program.command(1, "one");
-        program.expect("CLUSTER_LOST 1");
-        program.close();
+        program.query(1, ReadLevel.STALE, 0, "what");
+        cluster.start(1);
+        assertEquals(Set.of("1 APPLIED one", "query"), Stream.of(program.next(), program.next())
+            .map(line -> line.replaceFirst("^query 1 (ANSWERED what|TRY_AGAIN)$", "query")).collect(toSet()));
 
+        cluster.stop(1);
+        awaitHeartbeat(program, false);
+        program.query(2, ReadLevel.LINEARIZABLE, 0, "what");
+        program.expect("query 2 TRY_AGAIN");
+        program.close();
         program = attach(0);
         awaitHeartbeat(program, false);
         cluster.start(1);
-        // The media driver may still have delivered the command.
-        final String first = program.next();
-        assertEquals(0 == applied.get() ? "resumed 0" : "1 APPLIED one", first);
-        program.expect(0 == applied.get() ? new String[0] : new String[]{"resumed 1"});
-        program.command(2, "again");
-        program.expect("2 APPLIED again");
+        program.expect("1 APPLIED one", "resumed 1");
         relay.close();
         program.expect("RELAY_STOPS 0");
+    }
+
+    @Test
+    void shouldWaitForAProgramWhoseRepliesFillTheSessionsRoom() throws InterruptedException
+    {
+        cluster.stop(1);
+        cluster.settings(context -> context.stateMachine(new Echo()).maxCommandLength(16 * 1024)
+            .sessionReplyLength(64 * 1024)).start(1);
+        final RelayProgram program = attach(0, "resumed 0");
+        final String bytes = "x".repeat(4000);
+        LongStream.rangeClosed(1, WINDOW).forEach(number -> program.command(number, bytes));
+        Thread.sleep(TIMEOUT.plusSeconds(1));
+        assertTrue(applied.get() < WINDOW, applied.toString());
+
+        for (long number = 1; number <= WINDOW; number++)
+        {
+            program.expect(number + " APPLIED " + bytes);
+            program.confirm(number);
+        }
     }
 
     private static void awaitHeartbeat(final RelayProgram program, final boolean hasCluster)

@@ -6,6 +6,7 @@ import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.ukehi.client.ClientContext;
+import io.ukehi.client.ClientTimeoutException;
 import io.ukehi.client.SenderException;
 import io.ukehi.internal.aeron.driver.DriverLaunch;
 import io.ukehi.internal.aeron.driver.DriverThreads;
@@ -13,7 +14,6 @@ import io.ukehi.internal.aeron.driver.EmbeddedDriver;
 import io.ukehi.internal.aeron.driver.NamedDirectory;
 import io.ukehi.internal.cli.common.ClusterOptions;
 import io.ukehi.internal.cli.common.StopSignal;
-import io.ukehi.internal.client.link.ClientEndpoint;
 import io.ukehi.internal.events.EventLine;
 import io.ukehi.internal.os.FileErrors;
 import io.ukehi.internal.relay.Relay;
@@ -46,6 +46,8 @@ final class RelayCommand implements Callable<Integer>
     private static final int YIELDS = 2000;
     private static final long MIN_PARK_NS = TimeUnit.MICROSECONDS.toNanos(50);
     private static final long MAX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    /** A pause of this process that is longer ends the relay. The streams of a killed program stay for so long. */
+    private static final long LIVENESS_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
 
     @Spec
     private CommandSpec spec;
@@ -83,19 +85,23 @@ final class RelayCommand implements Callable<Integer>
         {
             throw new ParameterException(spec.commandLine(), "--stream must be from 1 to " + (Integer.MAX_VALUE - 1));
         }
-        final Relay.Settings settings = new Relay.Settings(this::client, streamId, client().conclude().termLength(),
+        final Relay.Settings settings = new Relay.Settings(
+            this::client, streamId, cluster.given().conclude().termLength(),
             isNeverSleeping ? new YieldingIdleStrategy() : new BackoffIdleStrategy(0, YIELDS, MIN_PARK_NS, MAX_PARK_NS),
             RelayCommand::log);
         final String name = directory.toAbsolutePath().toString();
-        try (StopSignal signal = new StopSignal();
-            DriverDirectory own = isDriverExternal ? null : take(name);
-            MediaDriver driver = null == own ? null : launch(own, settings.termLength());
-            Aeron aeron = connect(name, driver);
-            Relay relay = new Relay(
-                aeron, null == driver ? () -> 0 : driver.sharedAgentInvoker()::invoke, settings, signal::isAsked))
+        final String noDriver = isDriverExternal ? NamedDirectory.whyNoDriver(name) : null;
+        if (null != noDriver)
         {
-            log("reads stream " + streamId + " and writes stream " + (streamId + 1) + " in " + name);
-            relay.run();
+            throw new IllegalStateException(noDriver + ". Start one, or leave out --external-driver");
+        }
+        try (StopSignal signal = new StopSignal();
+            DriverDirectory own = isDriverExternal ? null : take(name))
+        {
+            if (findGroup(signal))
+            {
+                relay(name, own, settings, signal);
+            }
             return 0;
         }
         catch (final SenderException ex)
@@ -105,10 +111,44 @@ final class RelayCommand implements Callable<Integer>
         }
     }
 
+    /** @param own null if the driver is external. */
+    private void relay(
+        final String name, final DriverDirectory own, final Relay.Settings settings, final StopSignal signal)
+    {
+        try (MediaDriver driver = null == own ? null : launch(own, settings.termLength());
+            Aeron aeron = connect(name, driver);
+            Relay relay = new Relay(
+                aeron, null == driver ? () -> 0 : driver.sharedAgentInvoker()::invoke, settings, signal::isAsked))
+        {
+            log("reads stream " + streamId + " and writes stream " + (streamId + 1) + " in " + name);
+            relay.run();
+        }
+    }
+
+    /** Waits for a member, since only members know whether there are several groups. Returns false on a signal. */
+    private boolean findGroup(final StopSignal signal)
+    {
+        while (!signal.isAsked())
+        {
+            try
+            {
+                cluster.context();
+                return true;
+            }
+            catch (final ClientTimeoutException ex)
+            {
+                log("waits for the cluster: " + ex.getMessage());
+            }
+        }
+        return false;
+    }
+
     private ClientContext client()
     {
-        final ClientContext context = cluster.given().sender(sender);
-        final boolean hasOwnDriver = context.embeddedDriver() || ClientEndpoint.hasIpc(context.endpoints());
+        final ClientContext context = cluster.context().sender(sender);
+        // A client with an IPC endpoint launches a driver for UDP by default, although its settings do not say so.
+        final boolean hasOwnDriver =
+            context.embeddedDriver() || !ClusterOptions.isSet(ClientContext.EMBEDDED_DRIVER_PROP_NAME);
         return context.useDriverInvoker(hasOwnDriver);
     }
 
@@ -129,6 +169,8 @@ final class RelayCommand implements Callable<Integer>
     {
         return DriverLaunch.launch(new MediaDriver.Context()
             .threadingMode(ThreadingMode.INVOKER)
+            .clientLivenessTimeoutNs(LIVENESS_TIMEOUT_NS)
+            .publicationUnblockTimeoutNs(2 * LIVENESS_TIMEOUT_NS)
             .ipcTermBufferLength(termLength)
             .termBufferSparseFile(true)
             .counterValuesBufferLength(Configuration.COUNTERS_VALUES_BUFFER_LENGTH_MIN)
@@ -139,11 +181,6 @@ final class RelayCommand implements Callable<Integer>
     /** @param driver null if it is external. */
     private static Aeron connect(final String name, final MediaDriver driver)
     {
-        final String noDriver = null == driver ? NamedDirectory.whyNoDriver(name) : null;
-        if (null != noDriver)
-        {
-            throw new IllegalStateException(noDriver + ". Start one, or leave out --external-driver");
-        }
         final Aeron.Context context = null == driver ? new Aeron.Context().aeronDirectoryName(name) :
             EmbeddedDriver.clientContext(name, new DriverThreads(false)).driverAgentInvoker(
                 driver.sharedAgentInvoker());

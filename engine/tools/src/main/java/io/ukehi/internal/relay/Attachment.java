@@ -132,7 +132,7 @@ final class Attachment implements ReplyListener, QueryListener
     {
         if (ReplyCode.COMMITTED != code && ReplyCode.FAILED != code)
         {
-            program.detach(DetachReason.CLUSTER_LOST, numbers[slot(id)], "the cluster has not answered command " +
+            program.detach(DetachReason.CLUSTER_LOST, numbers[slot(id)], "the cluster has given up command " +
                 numbers[slot(id)] + ": attach again to learn whether it was applied");
             return;
         }

@@ -113,16 +113,22 @@ public final class Relay implements AutoCloseable
         }
         catch (final ClientTimeoutException | TwoClustersException ex)
         {
-            settings.log().accept("waits for the cluster: " + ex.getMessage());
-            for (final long startNs = System.nanoTime(); System.nanoTime() - startNs < RETRY_NS;)
-            {
-                context.idleStrategy().idle(0);
-            }
+            pause("waits for the cluster: " + ex.getMessage());
             return;
         }
         try (client)
         {
             serve(client, context);
+        }
+    }
+
+    private void pause(final String reason)
+    {
+        settings.log().accept(reason);
+        final IdleStrategy idle = new WhileConnecting();
+        for (final long startNs = System.nanoTime(); System.nanoTime() - startNs < RETRY_NS;)
+        {
+            idle.idle();
         }
     }
 
@@ -136,20 +142,21 @@ public final class Relay implements AutoCloseable
             final String whyLost = whyLost(client);
             if (null != whyLost)
             {
-                settings.log().accept(whyLost);
                 if (null != program)
                 {
                     program.detach(DetachReason.CLUSTER_LOST, 0, whyLost);
                 }
+                pause(whyLost);
                 return;
             }
             final boolean hasCluster = UkehiClient.State.CONNECTED == client.state();
-            if (program != programs.chosen() && null != attachment && attachment.hasSent())
-            {
-                return;
-            }
+            // Without the cluster, this client would not know of a successor, from which a new one would take the name.
             if (program != programs.chosen() && hasCluster)
             {
+                if (null != attachment && attachment.hasSent())
+                {
+                    return;
+                }
                 program = programs.chosen();
                 attachment = null == program ? null : new Attachment(program, client, context);
                 programs.attach(attachment);
@@ -193,7 +200,7 @@ public final class Relay implements AutoCloseable
         if (aeron.isClosed())
         {
             throw new IllegalStateException("the media driver in " + aeron.context().aeronDirectoryName() +
-                " has ended: start it again, and then the relay");
+                " has ended, or has dropped the relay after a long pause: start the relay again");
         }
         claim.renew(nowNs);
         return workCount + programs.doWork(hasCluster);

@@ -31,6 +31,8 @@ import java.nio.channels.FileChannel;
  */
 public final class RelayCounter
 {
+    /** The longest message is an eighth of the term length. */
+    private static final String CHANNEL = "aeron:ipc?term-length=256k";
     private static final int STREAM_ID = 9001;
     private static final long CONFIRM_MS = 100;
     private static final long SILENCE_MS = 2000;
@@ -81,8 +83,8 @@ public final class RelayCounter
 
     private void count(final Aeron aeron, final long last)
     {
-        final Publication control = aeron.addExclusivePublication("aeron:ipc", STREAM_ID);
-        final Publication commands = aeron.addExclusivePublication("aeron:ipc", STREAM_ID);
+        final Publication control = aeron.addExclusivePublication(CHANNEL, STREAM_ID);
+        final Publication commands = aeron.addExclusivePublication(CHANNEL, STREAM_ID);
         final Subscription replies =
             aeron.addSubscription("aeron:ipc?session-id=" + control.sessionId(), STREAM_ID + 1);
         final FragmentAssembler assembler = new FragmentAssembler(this::onMessage);
@@ -139,7 +141,13 @@ public final class RelayCounter
                 handled.putLong(0, number);
             }
             case ResumedDecoder.TEMPLATE_ID ->
+            {
                 next = new ResumedDecoder().wrapAndApplyHeader(buffer, offset, headerIn).lastNumber() + 1;
+                if (next != handled.getLong(0) + 1)
+                {
+                    throw new IllegalStateException("the file is not of this cluster, which expects number " + next);
+                }
+            }
             case DetachedDecoder.TEMPLATE_ID ->
             {
                 System.err.println(new DetachedDecoder().wrapAndApplyHeader(buffer, offset, headerIn).text());

@@ -312,8 +312,9 @@ final class CommandSender
             progressNs = nowNs;
         }
         isAwaitingReply = window.size() > 0;
+        final boolean mayExpire = isAwaitingReply && !unhandled.isHandingOn();
         int count = 0;
-        for (long sequence; isAwaitingReply && 0 != (sequence = window.pollExpired(nowNs, messageTimeoutNs)); count++)
+        for (long sequence; mayExpire && 0 != (sequence = window.pollExpired(nowNs, messageTimeoutNs)); count++)
         {
             counts.timeouts++;
             giveUp(sequence);

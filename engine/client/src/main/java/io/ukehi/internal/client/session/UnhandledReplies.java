@@ -56,6 +56,12 @@ public final class UnhandledReplies
         handedOn = from;
     }
 
+    /** Whether the program says itself when replies are handled, and so may hold back commands for any time. */
+    boolean isHandingOn()
+    {
+        return NONE != handedOn;
+    }
+
     void beforeListener(final long sequence)
     {
         inListener = sequence;

@@ -117,9 +117,13 @@ public final class ClusterOptions
     public List<ClientContext> contexts()
     {
         final List<ClientContext> all = contextsOfKeys();
-        final String name = ClientContext.GROUP_ID_PROP_NAME;
-        final boolean isSet = !Strings.isEmpty(System.getProperty(name, System.getenv(Settings.environmentName(name))));
-        return isSet ? List.of(given().groups(groupCount)) : all;
+        return isSet(ClientContext.GROUP_ID_PROP_NAME) ? List.of(given().groups(groupCount)) : all;
+    }
+
+    /** Whether a system property or a variable gives a client's setting. */
+    public static boolean isSet(final String name)
+    {
+        return !Strings.isEmpty(System.getProperty(name, System.getenv(Settings.environmentName(name))));
     }
 
     /** The settings for the groups that may hold keys. Only the option puts a key elsewhere than the ring does. */
