@@ -30,12 +30,6 @@ public final class Signals
         }
     }
 
-    /** SIGCONT. */
-    public static void resume(final Process process) throws IOException, InterruptedException
-    {
-        send("-CONT", process);
-    }
-
     private static void send(final String signal, final Process process) throws IOException, InterruptedException
     {
         final Process kill = new ProcessBuilder("kill", signal, Long.toString(process.pid())).start();

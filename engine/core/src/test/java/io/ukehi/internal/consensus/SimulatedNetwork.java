@@ -114,12 +114,6 @@ public final class SimulatedNetwork
         isCut[from][to] = isCutNow;
     }
 
-    /** Whether messages from one node reach another. */
-    public boolean isJoined(final int from, final int to)
-    {
-        return !isCut[from][to];
-    }
-
     /** Joins all links. */
     public void joinAll()
     {

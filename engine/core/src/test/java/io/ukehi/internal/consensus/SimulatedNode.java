@@ -38,7 +38,6 @@ public final class SimulatedNode implements RaftInvariants.Replica
     private long epochOffsetNs;
     private boolean isSilenced;
     private boolean isPaused;
-    private int refusedCount;
     private ReconfigurationOutcome lastOutcome;
 
     SimulatedNode(final SimulatedCluster cluster, final int id)
@@ -181,16 +180,6 @@ public final class SimulatedNode implements RaftInvariants.Replica
         return isUp() && Role.LEADER == raft.role();
     }
 
-    RecordingSender sender()
-    {
-        return sender;
-    }
-
-    FencingTokenState tokens()
-    {
-        return tokens;
-    }
-
     /** Whether the node is paused as a whole: it neither hears nor does anything, but its clock goes on. */
     boolean isPaused()
     {
@@ -219,12 +208,6 @@ public final class SimulatedNode implements RaftInvariants.Replica
     void epoch(final long offsetNs)
     {
         epochOffsetNs = offsetNs;
-    }
-
-    /** Messages that this node dropped as impossible. */
-    int refusedCount()
-    {
-        return refusedCount;
     }
 
     /** Commands in the log up to an index; first entries of leaders are left out. */
@@ -270,7 +253,6 @@ public final class SimulatedNode implements RaftInvariants.Replica
         @Override
         public void onRefused(final int fromId, final String reason)
         {
-            refusedCount++;
             if (!cluster.settings().isRefusalExpected)
             {
                 cluster.invariants().onRefused(SimulatedNode.this, fromId, reason);

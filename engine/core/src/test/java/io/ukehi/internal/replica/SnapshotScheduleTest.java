@@ -18,11 +18,6 @@ class SnapshotScheduleTest
     private static final SnapshotPolicy POLICY = SnapshotPolicy.BY_HAND.withEntries(100).keeping(0, 0)
         .withSliceLength(1000);
 
-    private static SnapshotManifest manifest(final long index, final long length)
-    {
-        return manifest(index, 1, length);
-    }
-
     private static SnapshotManifest manifest(final long index, final long timeNs, final long length)
     {
         return new SnapshotManifest(

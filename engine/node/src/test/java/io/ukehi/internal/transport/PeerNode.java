@@ -22,6 +22,7 @@ import org.agrona.CloseHelper;
 final class PeerNode implements AutoCloseable
 {
     static final int TERM_LENGTH = 8 * 1024 * 1024;
+    private static final int FRAGMENT_LIMIT = 50;
 
     final PeerMessageSamples.WritingHandler handler = new PeerMessageSamples.WritingHandler();
     final List<String> errors = new ArrayList<>();
@@ -34,13 +35,11 @@ final class PeerNode implements AutoCloseable
     final PeerPublisher publisher;
     final PeerAdapter adapter;
     private final boolean hasThreads;
-    private final int fragmentLimit;
 
     private PeerNode(final Builder builder)
     {
         nodeId = builder.nodeId;
         hasThreads = builder.hasThreads;
-        fragmentLimit = builder.fragmentLimit;
         driver = MediaDriver.launch(new MediaDriver.Context()
             .aeronDirectoryName(CommonContext.generateRandomDirName())
             .threadingMode(hasThreads ? ThreadingMode.SHARED : ThreadingMode.INVOKER)
@@ -118,7 +117,7 @@ final class PeerNode implements AutoCloseable
 
     int work()
     {
-        return workWithoutPolling() + peers.poll(fragmentLimit);
+        return workWithoutPolling() + peers.poll(FRAGMENT_LIMIT);
     }
 
     int workWithoutPolling()
@@ -150,7 +149,6 @@ final class PeerNode implements AutoCloseable
         private final List<PeerEndpoint> endpoints;
         private NameResolverAgent resolver = DefaultNameResolver.INSTANCE;
         private PeerHandler handler;
-        private int fragmentLimit = 50;
         private long connectionTimeoutMs = 5_000;
         private boolean hasThreads;
         private boolean isIntroduced;
@@ -175,12 +173,6 @@ final class PeerNode implements AutoCloseable
         Builder handler(final PeerHandler peerHandler)
         {
             handler = peerHandler;
-            return this;
-        }
-
-        Builder fragmentLimit(final int limit)
-        {
-            fragmentLimit = limit;
             return this;
         }
 

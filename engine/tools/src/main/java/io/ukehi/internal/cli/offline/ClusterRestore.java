@@ -10,7 +10,6 @@ import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.Terms;
 import io.ukehi.internal.replica.MemberDirectory;
 import io.ukehi.internal.settings.NodeAddress;
-import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.log.StorageException;
 import java.io.IOException;
@@ -149,12 +148,6 @@ public record ClusterRestore(List<GroupRestore> groups, Configuration configurat
             addresses.stream().mapToInt(NodeAddress::id).toArray(), new int[0],
             addresses.stream().collect(Collectors.toMap(NodeAddress::id, NodeAddress::endpoint)))
             .withIdentity(chosen);
-    }
-
-    /** Describes the state of each group of a backup. */
-    public List<SnapshotManifest> manifests()
-    {
-        return groups.stream().map(group -> group.snapshot).toList();
     }
 
     /**

@@ -159,12 +159,6 @@ public class TrialCluster extends ChildProcesses
             null == network ? List.of() : network.prefix(id), jvm.program(TOOL, "node", "--config", config)));
     }
 
-    /** Process id of a member that runs. */
-    public long pid(final int id)
-    {
-        return process(id).pid();
-    }
-
     @Override
     public void close()
     {
