@@ -7,14 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.Aeron;
+import io.aeron.CommonContext;
 import io.aeron.driver.MediaDriver;
-import io.aeron.driver.ThreadingMode;
 import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.codecs.client.ConnectCode;
 import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.codecs.client.StatusReplyEncoder;
+import io.ukehi.internal.aeron.TestDrivers;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.internal.transport.AeronFrontendPort;
 import io.ukehi.internal.transport.ClientFrontend;
@@ -134,11 +135,8 @@ class ClientWithFrontendTest implements IdleStrategy
     @BeforeEach
     void launch()
     {
-        driver = MediaDriver.launchEmbedded(new MediaDriver.Context()
-            .threadingMode(ThreadingMode.SHARED)
-            .termBufferSparseFile(true)
-            .dirDeleteOnStart(true)
-            .dirDeleteOnShutdown(true));
+        driver = MediaDriver.launch(
+            TestDrivers.context(CommonContext.generateRandomDirName()).termBufferSparseFile(true));
         aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName()));
         for (int i = 0; i < members.length; i++)
         {

@@ -6,7 +6,6 @@ import io.aeron.ExclusivePublication;
 import io.aeron.Publication;
 import io.aeron.Subscription;
 import io.aeron.driver.MediaDriver;
-import io.aeron.driver.ThreadingMode;
 import io.aeron.logbuffer.Header;
 import io.ukehi.Await;
 import io.ukehi.codecs.client.CommandEncoder;
@@ -20,6 +19,7 @@ import io.ukehi.codecs.client.OpenSessionEncoder;
 import io.ukehi.codecs.client.SessionOpenedDecoder;
 import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.SubscribeEncoder;
+import io.ukehi.internal.aeron.TestDrivers;
 import io.ukehi.internal.aeron.stream.MessageSeal;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.internal.transport.ClientFrontendConfig;
@@ -69,13 +69,9 @@ final class HostileClient implements AutoCloseable
 
     HostileClient(final String endpoint) throws Exception
     {
-        driver = MediaDriver.launch(new MediaDriver.Context()
-            // Where drivers have their files, in memory: on the nodes' disk it would hold up their logs.
-            .aeronDirectoryName(CommonContext.generateRandomDirName())
-            .threadingMode(ThreadingMode.SHARED)
-            .termBufferSparseFile(true)
-            .dirDeleteOnStart(true)
-            .dirDeleteOnShutdown(true));
+        // Where drivers have their files, in memory: on the nodes' disk it would hold up their logs.
+        driver = MediaDriver.launch(
+            TestDrivers.context(CommonContext.generateRandomDirName()).termBufferSparseFile(true));
         aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName()));
         channel = "aeron:udp?endpoint=localhost:" + FreePorts.pick(1)[0];
         for (int i = 0; i < STREAMS; i++)

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.aeron.Aeron;
 import io.aeron.driver.MediaDriver;
-import io.aeron.driver.ThreadingMode;
 import io.ukehi.Await;
 import io.ukehi.codecs.client.NodeRole;
+import io.ukehi.internal.aeron.TestDrivers;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
@@ -53,10 +53,7 @@ class NodeCountersTest
     @Tag("cluster")
     void shouldShowValuesToOtherProcessesUntilClosed(@TempDir final Path directory)
     {
-        try (MediaDriver driver = MediaDriver.launch(new MediaDriver.Context()
-                .aeronDirectoryName(directory.resolve("driver").toString())
-                .threadingMode(ThreadingMode.SHARED)
-                .dirDeleteOnShutdown(true));
+        try (MediaDriver driver = TestDrivers.launch(directory.resolve("driver").toString());
             Aeron own = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName()));
             Aeron other = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName())))
         {

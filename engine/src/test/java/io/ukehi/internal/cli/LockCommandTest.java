@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Await;
 import io.ukehi.LocalMembers;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
@@ -119,10 +120,7 @@ class LockCommandTest
                 new ClientContext().embeddedDriver(true).endpoints(endpoints)))
             {
                 final KvClient store = new KvClient(client);
-                while (!store.delete("venue"))
-                {
-                    Thread.onSpinWait();
-                }
+                Await.await(120, () -> store.delete("venue"));
             }
         });
         breaker.start();
@@ -139,10 +137,7 @@ class LockCommandTest
             "lock", "-e", endpoints, "--timeout", "3600", "--lease", "3", "venue", "--", "sh", "-c",
             "trap '' TERM; echo $$ > " + pid + ".new; mv " + pid + ".new " + pid + "; exec sleep 100"));
         holder.start();
-        while (!Files.exists(pid))
-        {
-            Thread.sleep(10);
-        }
+        Await.await(120, () -> Files.exists(pid));
         final ProcessHandle command = ProcessHandle.of(Long.parseLong(Files.readString(pid).trim())).orElseThrow();
         node.close();
         try

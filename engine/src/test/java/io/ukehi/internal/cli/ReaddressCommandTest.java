@@ -1,5 +1,6 @@
 package io.ukehi.internal.cli;
 
+import io.ukehi.Await;
 import io.ukehi.LocalMembers;
 import io.ukehi.internal.inspect.WalReader;
 import io.ukehi.internal.log.AddressFile;
@@ -98,10 +99,7 @@ class ReaddressCommandTest
             assertEquals(0, run("", "get", "key", "-e", endpoints, "--timeout", "30"), printed);
             assertEquals("value", printed.strip());
             // The log says it from now on, and no member needs to be told any more.
-            while (hasAddresses(1) || hasAddresses(2) || hasAddresses(3))
-            {
-                Thread.sleep(20);
-            }
+            Await.await(120, () -> !hasAddresses(1) && !hasAddresses(2) && !hasAddresses(3));
             assertEquals(0, run("", "members", "-e", endpoints, "--timeout", "30"), printed);
             assertTrue(printed.contains("localhost:" + after.peerPort(1) + ":" + after.clientPort(1)), printed);
             assertEquals(3, printed.split("voter").length - 1, printed);

@@ -1,5 +1,6 @@
 package io.ukehi.internal.cli;
 
+import io.ukehi.Await;
 import io.ukehi.LocalMembers;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.MemberStatus;
@@ -122,10 +123,7 @@ class StaleReadTest
 
             nodes[0].close();
             nodes[1].close();
-            while (MemberState.LEADER == nodes[2].state() || nodes[2].leaderId() > 0)
-            {
-                Thread.sleep(10);
-            }
+            Await.await(120, () -> MemberState.LEADER != nodes[2].state() && nodes[2].leaderId() <= 0);
             assertEquals(0, getStale("--timeout", "30"), complaint);
             assertEquals("value", printed.strip());
             assertTrue(complaint.contains("no leader"), complaint);

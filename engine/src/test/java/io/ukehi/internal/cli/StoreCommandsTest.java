@@ -1,5 +1,6 @@
 package io.ukehi.internal.cli;
 
+import io.ukehi.Await;
 import io.ukehi.LocalMembers;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
@@ -333,10 +334,7 @@ class StoreCommandsTest
         final int seconds = Integer.parseInt(printed().replace("s\n", ""));
         assertTrue(seconds > 3000 && seconds <= 3601, "seconds " + seconds);
         assertEquals(0, run("put", "ttl-short", "1", "--ttl", "1ms"));
-        while (0 == run("get", "ttl-short"))
-        {
-            Thread.onSpinWait();
-        }
+        Await.await(120, () -> 0 != run("get", "ttl-short"));
         assertEquals(0, run("export", "ttl-"));
         assertEquals("", printed(), "an import would make it stay");
         assertEquals(0, run("put", "ttl-long", "2"));

@@ -1,5 +1,6 @@
 package io.ukehi.internal.http;
 
+import io.ukehi.Await;
 import io.ukehi.internal.tcp.TcpLimits;
 import io.ukehi.internal.thread.NoThreads;
 import java.io.BufferedReader;
@@ -212,14 +213,6 @@ class HttpEndpointTest
         return content;
     }
 
-    private static void awaitClosed(final Content content) throws InterruptedException
-    {
-        while (!content.isClosed)
-        {
-            Thread.sleep(1);
-        }
-    }
-
     @Tag("long")
     @Test
     void shouldGiveABackupMoreTimeThanAnotherRequest() throws Exception
@@ -229,7 +222,7 @@ class HttpEndpointTest
         final int length = 6 * 1024 * 1024;
         final Content content = serve(length, length / 3);
         assertEquals(length, ask("POST", "/admin/backup", "Authorization", "Bearer " + TOKEN).body().length());
-        awaitClosed(content);
+        Await.await(60, () -> content.isClosed);
     }
 
     @Test
@@ -242,7 +235,7 @@ class HttpEndpointTest
                 "Authorization: Bearer " + TOKEN + "\r\n\r\n");
             assertEquals('H', socket.getInputStream().read());
             assertEquals(409, ask("POST", "/admin/backup", "Authorization", "Bearer " + TOKEN).statusCode());
-            awaitClosed(content);
+            Await.await(60, () -> content.isClosed);
         }
         serve(10, 1 << 30);
         assertEquals(200, ask("POST", "/admin/backup", "Authorization", "Bearer " + TOKEN).statusCode());

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Await;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.client.UkehiClientException;
@@ -188,10 +189,7 @@ class GroupCommandsTest
             final KeyRouter<KvClient> stores = clients.router(KvClient::new);
             stores.route("a").put("a", "old");
             final CompletableFuture<String> deleted = CompletableFuture.supplyAsync(() -> run(0, "delete", "--all"));
-            while (null != stores.route("a").get("a") && !deleted.isDone())
-            {
-                Thread.onSpinWait();
-            }
+            Await.await(120, () -> null == stores.route("a").get("a") || deleted.isDone());
             stores.route("b").put("b", "new");
             deleted.get();
             assertEquals("new", stores.route("b").get("b"));

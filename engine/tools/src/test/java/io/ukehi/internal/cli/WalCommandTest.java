@@ -20,7 +20,6 @@ import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.log.CorruptionPolicy;
 import io.ukehi.log.StorageException;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -28,10 +27,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
+import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -445,23 +444,8 @@ class WalCommandTest
 
     private void copyFixture(final String name) throws IOException
     {
-        try (Stream<Path> files = Files.walk(directory))
-        {
-            files.sorted(Comparator.reverseOrder()).forEach(WalCommandTest::delete);
-        }
+        IoUtil.delete(directory.toFile(), false);
         Directories.copy(resource(name), directory);
-    }
-
-    private static void delete(final Path path)
-    {
-        try
-        {
-            Files.delete(path);
-        }
-        catch (final IOException ex)
-        {
-            throw new UncheckedIOException(ex);
-        }
     }
 
     @Test
