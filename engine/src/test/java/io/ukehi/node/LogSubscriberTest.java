@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.Await;
 import io.ukehi.client.ClientContext;
+import io.ukehi.internal.os.DirectBuffers;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.SnapshotLoader;
@@ -59,9 +60,7 @@ class LogSubscriberTest
             }
             assertTrue(header.clusterTimeNs() > 0 && header.term() > 0 && 0 != header.fencingToken());
             indexes.add(header.index());
-            final byte[] command = new byte[length];
-            buffer.getBytes(offset, command);
-            commands.add(command);
+            commands.add(DirectBuffers.copyOf(buffer, offset, length));
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.ukehi.sim;
 
 import io.ukehi.codecs.client.CommandRecordDecoder;
 import io.ukehi.codecs.client.ConfirmDecoder;
+import io.ukehi.internal.os.DirectBuffers;
 import io.ukehi.internal.statemachine.SessionState;
 import io.ukehi.statemachine.CommandHeader;
 import java.util.Arrays;
@@ -23,9 +24,7 @@ final class Calls
 
     static byte[] bytes(final DirectBuffer buffer, final int offset, final int length)
     {
-        final byte[] bytes = new byte[length];
-        buffer.getBytes(offset, bytes);
-        return bytes;
+        return DirectBuffers.copyOf(buffer, offset, length);
     }
 
     /** A client sends a command, for the first time or again. Its bytes are null if the client has withdrawn it. */

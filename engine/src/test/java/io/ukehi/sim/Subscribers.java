@@ -2,6 +2,7 @@ package io.ukehi.sim;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.ukehi.internal.os.DirectBuffers;
 import io.ukehi.internal.statemachine.Pushes;
 import io.ukehi.kv.Watches;
 import java.util.ArrayList;
@@ -22,9 +23,7 @@ final class Subscribers
     {
         static Message of(final long index, final DirectBuffer buffer, final int offset, final int length)
         {
-            final byte[] bytes = new byte[length];
-            buffer.getBytes(offset, bytes);
-            return new Message(index, new String(bytes, ISO_8859_1));
+            return new Message(index, new String(DirectBuffers.copyOf(buffer, offset, length), ISO_8859_1));
         }
     }
 

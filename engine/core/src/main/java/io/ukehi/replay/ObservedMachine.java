@@ -1,5 +1,7 @@
 package io.ukehi.replay;
 
+import static io.ukehi.internal.os.DirectBuffers.copyOf;
+
 import io.ukehi.internal.archive.Recording;
 import io.ukehi.internal.archive.TimesOfDay;
 import io.ukehi.internal.observe.StateObserver;
@@ -235,14 +237,6 @@ final class ObservedMachine extends ForwardingStateMachine
         final SenderState sender = null == header.session() ? null : header.session().sender();
 
         return null != sender ? sender.name() : null == header.client() ? null : header.client().name();
-    }
-
-    private static byte[] copyOf(final DirectBuffer buffer, final int offset, final int length)
-    {
-        final byte[] bytes = new byte[length];
-        buffer.getBytes(offset, bytes);
-
-        return bytes;
     }
 
     private final class ObservedServices extends ForwardingServices implements StateObserver

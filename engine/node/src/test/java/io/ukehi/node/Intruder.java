@@ -22,6 +22,7 @@ import io.ukehi.codecs.client.StatusRequestEncoder;
 import io.ukehi.codecs.client.SubscribeEncoder;
 import io.ukehi.internal.aeron.TestDrivers;
 import io.ukehi.internal.aeron.stream.MessageSeal;
+import io.ukehi.internal.os.DirectBuffers;
 import io.ukehi.internal.raft.AckKind;
 import io.ukehi.internal.raft.VoteKind;
 import io.ukehi.internal.transport.PeerLink;
@@ -171,9 +172,7 @@ final class Intruder implements AutoCloseable
         };
         buffer.checkLimit(length);
         seal.seal(buffer, 0, length);
-        final byte[] message = new byte[length];
-        buffer.getBytes(0, message);
-        return message;
+        return DirectBuffers.copyOf(buffer, 0, length);
     }
 
     private int commands(final ExpandableArrayBuffer buffer, final int from)

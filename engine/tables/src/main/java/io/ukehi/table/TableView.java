@@ -1,6 +1,7 @@
 package io.ukehi.table;
 
 import io.ukehi.internal.observe.StateView;
+import io.ukehi.internal.os.DirectBuffers;
 import java.util.function.BiConsumer;
 import org.agrona.DirectBuffer;
 
@@ -25,9 +26,6 @@ record TableView(Tables tables) implements StateView
 
     private static byte[] copyOf(final DirectBuffer buffer)
     {
-        final byte[] bytes = new byte[buffer.capacity()];
-        buffer.getBytes(0, bytes);
-
-        return bytes;
+        return DirectBuffers.copyOf(buffer, 0, buffer.capacity());
     }
 }

@@ -1,5 +1,6 @@
 package io.ukehi.table;
 
+import io.ukehi.internal.os.DirectBuffers;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.SessionEnd;
@@ -55,9 +56,7 @@ final class ScriptedMachine extends TableMachine implements AutoCloseable
 
     static byte[] bytes(final DirectBuffer buffer)
     {
-        final byte[] bytes = new byte[buffer.capacity()];
-        buffer.getBytes(0, bytes);
-        return bytes;
+        return DirectBuffers.copyOf(buffer, 0, buffer.capacity());
     }
 
     static byte[] key(final int number)

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ukehi.fencing.FencingToken;
 import io.ukehi.fencing.FencingTokenState;
+import io.ukehi.internal.os.DirectBuffers;
 import io.ukehi.internal.raft.AckKind;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.EntryType;
@@ -121,9 +122,7 @@ final class SoloRaft implements RaftListener, RaftEvents
         write(of, terms);
         final EntryCursor cursor = of.newCursor();
         of.read(fromIndex, of.lastIndex(), Integer.MAX_VALUE, cursor);
-        final byte[] frames = new byte[cursor.length()];
-        cursor.buffer().getBytes(cursor.offset(), frames);
-        return frames;
+        return DirectBuffers.copyOf(cursor.buffer(), cursor.offset(), cursor.length());
     }
 
     /** An append by a leader whose log has these terms, of all entries after an index. */

@@ -10,6 +10,7 @@ import static io.ukehi.internal.raft.InMemoryFrames.TIME_OFFSET;
 import static io.ukehi.internal.raft.InMemoryFrames.TOKEN_OFFSET;
 import static io.ukehi.internal.raft.InMemoryFrames.TYPE_OFFSET;
 
+import io.ukehi.internal.os.DirectBuffers;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.function.LongConsumer;
@@ -364,9 +365,7 @@ public final class InMemoryLog extends FaultyLog
     {
         final EntryCursor cursor = newCursor();
         read(fromIndex, toIndex, Integer.MAX_VALUE, cursor);
-        final byte[] bytes = new byte[cursor.length()];
-        cursor.buffer().getBytes(cursor.offset(), bytes);
-        return bytes;
+        return DirectBuffers.copyOf(cursor.buffer(), cursor.offset(), cursor.length());
     }
 
     @Override

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.internal.os.DirectBuffers;
 import io.ukehi.statemachine.Services;
 import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.statemachine.SnapshotTask;
@@ -325,9 +326,7 @@ class PushesTest
                 isFull[0] |= 0 == random.nextInt(4);
                 if (!isFull[0])
                 {
-                    final byte[] bytes = new byte[length];
-                    buffer.getBytes(offset, bytes);
-                    records.add(bytes);
+                    records.add(DirectBuffers.copyOf(buffer, offset, length));
                 }
                 return !isFull[0];
             });

@@ -13,6 +13,7 @@ import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.SubscribeDecoder;
 import io.ukehi.internal.aeron.stream.DropReason;
 import io.ukehi.internal.aeron.stream.MessageSeal;
+import io.ukehi.internal.os.DirectBuffers;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -88,9 +89,7 @@ class ClientAdapterTest
 
     private byte[] bytes(final int length)
     {
-        final byte[] bytes = new byte[length];
-        messages.buffer().getBytes(0, bytes);
-        return bytes;
+        return DirectBuffers.copyOf(messages.buffer(), 0, length);
     }
 
     /** Offers a message that ends where its memory ends, so that reading past it would throw. */

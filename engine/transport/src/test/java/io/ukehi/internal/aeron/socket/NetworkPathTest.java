@@ -22,6 +22,7 @@ import io.ukehi.internal.aeron.encryption.Caller;
 import io.ukehi.internal.aeron.encryption.DriverSecurity;
 import io.ukehi.internal.aeron.stream.AsyncPublication;
 import io.ukehi.internal.aeron.version.AeronInternals;
+import io.ukehi.internal.os.DirectBuffers;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.internal.security.DatagramKey;
 import io.ukehi.internal.security.Pki;
@@ -91,9 +92,7 @@ class NetworkPathTest
     private final ArrayDeque<byte[]> inFlight = new ArrayDeque<>();
     private final FragmentAssembler assembler = new FragmentAssembler((buffer, offset, length, header) ->
     {
-        final byte[] bytes = new byte[length];
-        buffer.getBytes(offset, bytes);
-        assertArrayEquals(inFlight.poll(), bytes);
+        assertArrayEquals(inFlight.poll(), DirectBuffers.copyOf(buffer, offset, length));
     });
     private long nowNs = 1;
     /** Null without security. That of the receiver outlives its driver. */
