@@ -7,6 +7,7 @@ import io.aeron.cluster.service.ClientSession;
 import io.aeron.cluster.service.Cluster;
 import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.logbuffer.BufferClaim;
+import io.ukehi.internal.thread.ResetByWork;
 import io.ukehi.raft.Role;
 import java.util.Collection;
 import java.util.Collections;
@@ -18,7 +19,7 @@ import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 
 /** The {@link Cluster} that a service calls, on the thread on which its {@link ServiceHost} has called it. */
-final class ServiceCluster implements Cluster, IdleStrategy
+final class ServiceCluster implements Cluster, ResetByWork
 {
     private final ServiceHost host;
     private final int memberId;
@@ -158,19 +159,6 @@ final class ServiceCluster implements Cluster, IdleStrategy
     public IdleStrategy idleStrategy()
     {
         return this;
-    }
-
-    @Override
-    public void idle(final int workCount)
-    {
-        if (workCount > 0)
-        {
-            reset();
-        }
-        else
-        {
-            idle();
-        }
     }
 
     @Override
