@@ -30,13 +30,21 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class AeronPeersTest extends PeerLinkTest
 {
+    private final List<PeerEndpoint> endpoints = PeerNode.freeEndpoints(2);
+    private PeerNode one;
+    private PeerNode two;
+
+    private void connect() throws IOException
+    {
+        one = start(PeerNode.member(1, endpoints));
+        two = start(PeerNode.member(2, endpoints));
+        awaitConnected(one, two);
+    }
+
     @Test
     void shouldCarryEveryMessageBothWays() throws IOException
     {
-        final List<PeerEndpoint> endpoints = PeerNode.freeEndpoints(2);
-        final PeerNode one = start(PeerNode.member(1, endpoints));
-        final PeerNode two = start(PeerNode.member(2, endpoints));
-        awaitConnected(one, two);
+        connect();
 
         for (int i = 0; i < 60; i++)
         {
@@ -58,10 +66,7 @@ class AeronPeersTest extends PeerLinkTest
     @Test
     void shouldCarryAnAppendOfManyFragmentsWhole() throws IOException
     {
-        final List<PeerEndpoint> endpoints = PeerNode.freeEndpoints(2);
-        final PeerNode one = start(PeerNode.member(1, endpoints));
-        final PeerNode two = start(PeerNode.member(2, endpoints));
-        awaitConnected(one, two);
+        connect();
 
         for (final int length : new int[]{BIG_LENGTH, 256 * 1024, 1024 * 1024 - 200})
         {
@@ -74,10 +79,9 @@ class AeronPeersTest extends PeerLinkTest
     @Test
     void shouldHaveRoomForEntriesOnlyToAConnectedPeer() throws IOException
     {
-        final List<PeerEndpoint> endpoints = PeerNode.freeEndpoints(2);
-        final PeerNode one = start(PeerNode.member(1, endpoints));
+        one = start(PeerNode.member(1, endpoints));
         assertFalse(PeerNode.await(200, () -> one.publisher.hasRoomForEntries(2), one));
-        final PeerNode two = start(PeerNode.member(2, endpoints));
+        two = start(PeerNode.member(2, endpoints));
         assertTrue(PeerNode.await(10_000, () -> one.publisher.hasRoomForEntries(2), one, two));
         assertFalse(one.publisher.hasRoomForEntries(3));
     }
@@ -85,10 +89,7 @@ class AeronPeersTest extends PeerLinkTest
     @Test
     void shouldLoseNothingWhereOneTermBufferEndsAndTheNextBegins() throws IOException
     {
-        final List<PeerEndpoint> endpoints = PeerNode.freeEndpoints(2);
-        final PeerNode one = start(PeerNode.member(1, endpoints));
-        final PeerNode two = start(PeerNode.member(2, endpoints));
-        awaitConnected(one, two);
+        connect();
 
         final int count = 5 * AeronPeersContext.CONTROL_TERM_LENGTH / 128;
         for (int i = 0; i < count; i++)
@@ -103,9 +104,8 @@ class AeronPeersTest extends PeerLinkTest
     @Test
     void shouldWorkBesideThreadsOfAeron() throws IOException
     {
-        final List<PeerEndpoint> endpoints = PeerNode.freeEndpoints(2);
-        final PeerNode one = start(PeerNode.member(1, endpoints).withThreads());
-        final PeerNode two = start(PeerNode.member(2, endpoints).withThreads());
+        one = start(PeerNode.member(1, endpoints).withThreads());
+        two = start(PeerNode.member(2, endpoints).withThreads());
         awaitConnected(one, two);
 
         final byte[] frames = new byte[BIG_LENGTH];
@@ -117,10 +117,7 @@ class AeronPeersTest extends PeerLinkTest
     @Test
     void shouldGoOnWhenGarbageArrives() throws IOException
     {
-        final List<PeerEndpoint> endpoints = PeerNode.freeEndpoints(2);
-        final PeerNode one = start(PeerNode.member(1, endpoints));
-        final PeerNode two = start(PeerNode.member(2, endpoints));
-        awaitConnected(one, two);
+        connect();
 
         try (DatagramSocket socket = new DatagramSocket())
         {
@@ -145,10 +142,7 @@ class AeronPeersTest extends PeerLinkTest
     @Test
     void shouldDropWhatAnotherClusterSays() throws IOException
     {
-        final List<PeerEndpoint> endpoints = PeerNode.freeEndpoints(2);
-        final PeerNode one = start(PeerNode.member(1, endpoints));
-        final PeerNode two = start(PeerNode.member(2, endpoints));
-        awaitConnected(one, two);
+        connect();
 
         new PeerPublisher(99, PeerMessageSamples.GROUP_ID, 1, one.peers).send(heartbeat(2, 1, 1, 1));
         assertTrue(PeerNode.await(10_000, () -> two.drops.total() > 0, one, two));
@@ -159,10 +153,7 @@ class AeronPeersTest extends PeerLinkTest
     @Test
     void shouldRefuseAndReportAMessageThatIsTooLong() throws IOException
     {
-        final List<PeerEndpoint> endpoints = PeerNode.freeEndpoints(2);
-        final PeerNode one = start(PeerNode.member(1, endpoints));
-        final PeerNode two = start(PeerNode.member(2, endpoints));
-        awaitConnected(one, two);
+        connect();
 
         final int termMaxLength = PeerNode.TERM_LENGTH / 8;
         final int maxLength = CommandLength.MAX_MESSAGE;
@@ -181,10 +172,7 @@ class AeronPeersTest extends PeerLinkTest
     @Test
     void shouldGetLongerTermsForALongerMessage() throws IOException
     {
-        final List<PeerEndpoint> endpoints = PeerNode.freeEndpoints(2);
-        final PeerNode one = start(PeerNode.member(1, endpoints));
-        final PeerNode two = start(PeerNode.member(2, endpoints));
-        awaitConnected(one, two);
+        connect();
         expectAppend(one, two, new byte[PeerNode.TERM_LENGTH / 4]);
         expectAppend(one, two, new byte[8]);
         assertEquals(List.of(), one.tooLong);
@@ -194,9 +182,8 @@ class AeronPeersTest extends PeerLinkTest
     @Test
     void shouldThrowWhatTheHandlerThrew() throws IOException
     {
-        final List<PeerEndpoint> endpoints = PeerNode.freeEndpoints(2);
-        final PeerNode one = start(PeerNode.member(1, endpoints));
-        final PeerNode two = start(PeerNode.member(2, endpoints).handler(message ->
+        one = start(PeerNode.member(1, endpoints));
+        two = start(PeerNode.member(2, endpoints).handler(message ->
         {
             throw new IllegalStateException("storage " + message.term);
         }));
@@ -212,9 +199,8 @@ class AeronPeersTest extends PeerLinkTest
     @Test
     void shouldFallSilentWhenTheClientIsClosed() throws IOException
     {
-        final List<PeerEndpoint> endpoints = PeerNode.freeEndpoints(2);
-        final PeerNode one = start(PeerNode.member(1, endpoints).withThreads());
-        final PeerNode two = start(PeerNode.member(2, endpoints).withThreads());
+        one = start(PeerNode.member(1, endpoints).withThreads());
+        two = start(PeerNode.member(2, endpoints).withThreads());
         awaitConnected(one, two);
 
         one.aeron.close();
@@ -234,10 +220,7 @@ class AeronPeersTest extends PeerLinkTest
     @Test
     void shouldTakeAnotherPublicationForOneThatWasClosed() throws IOException
     {
-        final List<PeerEndpoint> endpoints = PeerNode.freeEndpoints(2);
-        final PeerNode one = start(PeerNode.member(1, endpoints));
-        final PeerNode two = start(PeerNode.member(2, endpoints));
-        awaitConnected(one, two);
+        connect();
 
         // Registration ids are given in the order of asking: three subscriptions, then the publications.
         for (long id = 0; id < 20; id++)
@@ -268,7 +251,7 @@ class AeronPeersTest extends PeerLinkTest
     @Test
     void shouldSendNothingToStrangers() throws IOException
     {
-        final PeerNode one = start(PeerNode.member(1, PeerNode.freeEndpoints(2)));
+        one = start(PeerNode.member(1, endpoints));
         assertFalse(one.publisher.send(heartbeat(3, 1, 1, 1)));
         assertFalse(one.peers.isConnected(3));
     }
@@ -277,29 +260,27 @@ class AeronPeersTest extends PeerLinkTest
     @Test
     void shouldAllocateNothingInTheSteadyState() throws IOException
     {
-        final List<PeerEndpoint> endpoints = PeerNode.freeEndpoints(2);
-        final PeerNode one = start(PeerNode.member(1, endpoints).withThreads());
-        final PeerNode two = start(PeerNode.member(2, endpoints).handler(message -> {}).withThreads());
+        one = start(PeerNode.member(1, endpoints).withThreads());
+        two = start(PeerNode.member(2, endpoints).handler(message -> {}).withThreads());
         awaitConnected(one, two);
         final com.sun.management.ThreadMXBean threads =
             (com.sun.management.ThreadMXBean)ManagementFactory.getThreadMXBean();
         final Message append = append(2, 1, 1, 1, 1, 1, new byte[64 * 1024]);
         final Message heartbeat = heartbeat(2, 1, 1, 1);
 
-        converse(one, two, append, heartbeat, 2_000);
+        converse(append, heartbeat, 2_000);
         long leastAllocated = Long.MAX_VALUE;
         for (int i = 0; i < 4; i++)
         {
             final long before = threads.getCurrentThreadAllocatedBytes();
-            converse(one, two, append, heartbeat, 5_000);
+            converse(append, heartbeat, 5_000);
             leastAllocated = Math.min(leastAllocated, threads.getCurrentThreadAllocatedBytes() - before);
         }
         // The JVM itself allocates a little in this thread at times: hence the least, and a byte a message is too much.
         assertTrue(leastAllocated < 1_000, "allocated " + leastAllocated);
     }
 
-    private static void converse(
-        final PeerNode one, final PeerNode two, final Message append, final Message heartbeat, final int messages)
+    private void converse(final Message append, final Message heartbeat, final int messages)
     {
         int sent = 0;
         while (sent < messages)
