@@ -194,7 +194,7 @@ class ClientPathAllocationTest
         assertTrue(node < COUNT / 10, what + ": the node allocated " + node + " bytes");
     }
 
-    private static long threadId(final String name)
+    static long threadId(final String name)
     {
         return Thread.getAllStackTraces().keySet().stream()
             .filter(thread -> thread.getName().equals(name)).findFirst().orElseThrow().threadId();

@@ -106,7 +106,7 @@ class NodeAllocationTest
             final long[] before = new long[size + 1];
             for (int id = 1; id <= size; id++)
             {
-                ids[id] = threadId("ukehi-node-" + id);
+                ids[id] = ClientPathAllocationTest.threadId("ukehi-node-" + id);
                 before[id] = threads.getThreadAllocatedBytes(ids[id]);
             }
             offer(leader, COMMANDS);
@@ -117,11 +117,5 @@ class NodeAllocationTest
             }
             assertEquals(0, uncommitted.get());
         }
-    }
-
-    private static long threadId(final String name)
-    {
-        return Thread.getAllStackTraces().keySet().stream()
-            .filter(thread -> thread.getName().equals(name)).findFirst().orElseThrow().threadId();
     }
 }
