@@ -127,6 +127,10 @@
         </dependencies>
     </dependencyManagement>
 
+    <dependencies>
+        <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
+    </dependencies>
+
     <build>
         <pluginManagement>
             <plugins>

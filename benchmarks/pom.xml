@@ -26,7 +26,6 @@
         <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-client</artifactId></dependency>
         <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-metrics-default</artifactId></dependency>
 
-        <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-api</artifactId><type>test-jar</type><scope>test</scope></dependency>
     </dependencies>
 

@@ -13,8 +13,6 @@
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-core</artifactId></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-client</artifactId></dependency>
         <dependency><groupId>io.aeron</groupId><artifactId>aeron-cluster</artifactId></dependency>
-
-        <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     </dependencies>
 
     <build>

@@ -10,8 +10,6 @@
     <dependencies>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-api</artifactId></dependency>
         <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId></dependency>
-
-        <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     </dependencies>
 
     <build>

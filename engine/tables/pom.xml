@@ -11,8 +11,6 @@
 
     <dependencies>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-api</artifactId></dependency>
-
-        <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     </dependencies>
 
     <build>

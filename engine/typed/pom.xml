@@ -13,8 +13,6 @@
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-client</artifactId></dependency>
         <!-- Only TypedTester uses it. A program with a node has it already. -->
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-core</artifactId><optional>true</optional></dependency>
-
-        <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     </dependencies>
 
     <build>

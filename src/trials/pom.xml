@@ -17,8 +17,6 @@
         <!-- The simulator. -->
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-engine</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
         <dependency><groupId>io.aeron</groupId><artifactId>aeron-cluster</artifactId></dependency>
-
-        <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     </dependencies>
 
     <build>
