@@ -34,7 +34,7 @@ class AeronPeersTest extends PeerLinkTest
     private PeerNode one;
     private PeerNode two;
 
-    private void connect() throws IOException
+    private void connect()
     {
         one = start(PeerNode.member(1, endpoints));
         two = start(PeerNode.member(2, endpoints));

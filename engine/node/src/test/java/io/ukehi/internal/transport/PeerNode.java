@@ -9,7 +9,6 @@ import io.aeron.driver.ThreadingMode;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.internal.raft.Introduction;
 import io.ukehi.internal.raft.PeerHandler;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -81,7 +80,7 @@ final class PeerNode implements AutoCloseable
     }
 
     /** Members 1, 2, ... on free ports of this machine. */
-    static List<PeerEndpoint> freeEndpoints(final int count) throws IOException
+    static List<PeerEndpoint> freeEndpoints(final int count)
     {
         final List<PeerEndpoint> endpoints = new ArrayList<>();
         final int[] ports = FreePorts.pick(count);
