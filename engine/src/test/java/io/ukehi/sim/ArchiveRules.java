@@ -91,21 +91,12 @@ final class ArchiveRules implements SimArchive.Witness
         {
             final boolean hasRoom =
                 SimDisk.UNBOUNDED == world.capacity && world.policy.backlogLength() > 100 * RebootSettings.SEGMENT;
-            check(!hasRoom || hasHadAbsentMember, "members keep the log that the archive lacks", member.id);
+            world.check(!hasRoom || hasHadAbsentMember, "members keep the log that the archive lacks", member.id);
             reported.set(Integer.parseInt(gap.group(1)), Integer.parseInt(gap.group(2)) + 1);
         }
         final Throwable cause = error.getCause();
-        check(null == cause || cause instanceof IOException || cause instanceof StorageException,
+        world.check(null == cause || cause instanceof IOException || cause instanceof StorageException,
             "an archiver has no bug: " + cause, member.id);
-    }
-
-    /** The archiver may catch what its directory throws, so the world keeps the violation. */
-    private void check(final boolean holds, final String rule, final long detail)
-    {
-        if (!holds)
-        {
-            throw world.fail(new Violation(rule + ": " + detail));
-        }
     }
 
     @Override
@@ -119,13 +110,13 @@ final class ArchiveRules implements SimArchive.Witness
         if (name.endsWith(".backup"))
         {
             final SnapshotManifest snapshot = SnapshotManifest.decode(file, 0, bytes.length);
-            check(null != snapshot && bytes.length == SnapshotManifest.FILE_LENGTH + snapshot.contentLength(),
+            world.check(null != snapshot && bytes.length == SnapshotManifest.FILE_LENGTH + snapshot.contentLength(),
                 "a file is complete when it gets its name", bytes.length);
             checkCommitted(snapshot.index(), snapshot.frameCrc());
             return;
         }
 
-        check(bytes.length > SegmentHeader.LENGTH && null == SegmentHeader.fault(new Crc32c(), file),
+        world.check(bytes.length > SegmentHeader.LENGTH && null == SegmentHeader.fault(new Crc32c(), file),
             "a file is complete when it gets its name", bytes.length);
         for (int at = SegmentHeader.LENGTH; at < bytes.length;
             at += EntryFrame.alignedLength(file, at))
@@ -137,7 +128,7 @@ final class ArchiveRules implements SimArchive.Witness
 
     private void checkCommitted(final long index, final int crc)
     {
-        check(index < ledger.size() && ledger.get((int)index).crc == crc,
+        world.check(index < ledger.size() && ledger.get((int)index).crc == crc,
             "the archive has only committed entries", index);
         reachedIndex = Math.max(reachedIndex, index);
     }
@@ -146,7 +137,7 @@ final class ArchiveRules implements SimArchive.Witness
     public void onDelete(final String name)
     {
         final ArchivePolicy policy = world.policy;
-        check(!earlierFiles.containsKey(name), "a cluster leaves the files of another one alone", 0);
+        world.check(!earlierFiles.containsKey(name), "a cluster leaves the files of another one alone", 0);
         if (isNote(name))
         {
             return;
@@ -156,7 +147,7 @@ final class ArchiveRules implements SimArchive.Witness
         final boolean isReplaced = ownFiles().filter(other -> other.endsWith(".backup") && !other.equals(name))
             .mapToLong(this::lastIndexOf)
             .anyMatch(index -> index >= last && ledger.get((int)index).clusterTimeNs <= promisedNs);
-        check(isReplaced && (0 != policy.retentionNs() || 0 != policy.maxLength()),
+        world.check(isReplaced && (0 != policy.retentionNs() || 0 != policy.maxLength()),
             "retention keeps what the oldest promised time needs", last);
     }
 

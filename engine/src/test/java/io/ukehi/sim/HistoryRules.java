@@ -69,8 +69,9 @@ final class HistoryRules implements SimArchive.Witness
     {
         if (!isTest)
         {
-            check(ticket.equals(byId.computeIfAbsent(ticket.id(), id -> ticket)), "an id is given out once", ticket);
-            check(ticket.equals(lines.get(production).computeIfAbsent(ticket.index(), index -> ticket)),
+            world.check(ticket.equals(byId.computeIfAbsent(ticket.id(), id -> ticket)), "an id is given out once",
+                ticket);
+            world.check(ticket.equals(lines.get(production).computeIfAbsent(ticket.index(), index -> ticket)),
                 "a restored member repeats the past", ticket);
         }
     }
@@ -78,28 +79,19 @@ final class HistoryRules implements SimArchive.Witness
     void onReport(final Throwable error)
     {
         world.say(error.getMessage());
-        check(isTest, "production archives without a problem", error.getMessage());
+        world.check(isTest, "production archives without a problem", error.getMessage());
     }
 
     @Override
     public void onPublish(final String name, final byte[] bytes)
     {
-        check(!isTest, "a rehearsal and a copy write nothing", name);
+        world.check(!isTest, "a rehearsal and a copy write nothing", name);
     }
 
     @Override
     public void onDelete(final String name)
     {
-        check(!isTest && name.endsWith(".writer"), "retention removes nothing on the word of a clock", name);
-    }
-
-    /** The archiver may catch what its directory throws, so the world keeps the violation. */
-    private void check(final boolean holds, final String rule, final Object detail)
-    {
-        if (!holds)
-        {
-            throw world.fail(new Violation(rule + ": " + detail));
-        }
+        world.check(!isTest && name.endsWith(".writer"), "retention removes nothing on the word of a clock", name);
     }
 
     private List<Timeline> timelines(final Collection<Long> identities) throws IOException
@@ -113,14 +105,15 @@ final class HistoryRules implements SimArchive.Witness
     {
         final List<Timeline> all = timelines(lines.keySet());
         final Range whole = Range.find(all, null, Moment.LATEST);
-        check(production == whole.timeline().identity(), "latest means the cluster that has gone on", whole.timeline());
+        world.check(production == whole.timeline().identity(), "latest means the cluster that has gone on",
+            whole.timeline());
         final List<Ticket> replayed = new ArrayList<>();
         try (Replayer replayer = new Replayer(whole.recording().startFor(0), new Tickets(replayed::add), () -> {}))
         {
             replayer.start();
             replayer.applyTo(whole.toIndex());
         }
-        check(List.copyOf(lines.get(production).values()).equals(replayed),
+        world.check(List.copyOf(lines.get(production).values()).equals(replayed),
             "a replay has each command of its line, and none that was undone", whole.timeline());
 
         for (int i = 0; i < QUESTIONS; i++)
@@ -157,7 +150,7 @@ final class HistoryRules implements SimArchive.Witness
                 lines.get(range.timeline().identity()).headMap(range.toIndex(), true).values();
             for (final TreeMap<Long, Ticket> line : meant)
             {
-                check(kept.containsAll(upTo(line, timeNs - TOLERANCE_NS)) &&
+                world.check(kept.containsAll(upTo(line, timeNs - TOLERANCE_NS)) &&
                     upTo(line, timeNs + TOLERANCE_NS).containsAll(kept),
                     "a restore has the commands up to the operator's time, and no later one",
                     moment + " leads to entry " + range.toIndex() + " of " + range.timeline());
@@ -169,7 +162,7 @@ final class HistoryRules implements SimArchive.Witness
             final boolean isDoubtful =
                 doubtful.stream().anyMatch(period -> period[0] <= timeNs && timeNs <= period[1]) ||
                 wentBackNs < timeNs && meant.stream().anyMatch(line -> isAtRest(line, timeNs));
-            check(isDoubtful && !refusal.getMessage().contains("is not covered") ||
+            world.check(isDoubtful && !refusal.getMessage().contains("is not covered") ||
                 refusal.getMessage().contains("several clusters") && haveParted(identities, timeNs),
                 "a time is refused only if clocks were wrong then, or two lines differ", refusal.getMessage());
             return null;

@@ -81,6 +81,15 @@ abstract class SteppedCluster<M extends SteppedMember>
         }
     }
 
+    /** The archiver may catch what its directory throws, so the cluster keeps the violation. */
+    final void check(final boolean holds, final String rule, final Object detail)
+    {
+        if (!holds)
+        {
+            throw fail(new Violation(rule + ": " + detail));
+        }
+    }
+
     /** Ends all members. Those that follow belong to another cluster, whose terms and entries are its own. */
     void beginCluster(final long newIdentity)
     {
