@@ -12,10 +12,11 @@ import org.junit.jupiter.api.Test;
 /** A guard accepts what is not stale, refuses what is, and never forgets. */
 class FencingGuardTest
 {
+    private final FencingGuard guard = new FencingGuard();
+
     @Test
     void shouldAcceptWhatIsNewAndTheSameAgain()
     {
-        final FencingGuard guard = new FencingGuard();
         assertEquals(FencingToken.NONE, guard.highest());
         assertTrue(guard.tryAccept(FencingToken.of(3, 7)));
         assertTrue(guard.tryAccept(FencingToken.of(3, 7)));
@@ -26,7 +27,6 @@ class FencingGuardTest
     @Test
     void shouldRefuseWhatIsStaleAndStayWhereItIs()
     {
-        final FencingGuard guard = new FencingGuard();
         assertTrue(guard.tryAccept(FencingToken.of(4, 1)));
         assertFalse(guard.tryAccept(FencingToken.of(3, 4_000_000_000L)));
         assertFalse(guard.tryAccept(FencingToken.of(4, 0)));
@@ -37,7 +37,6 @@ class FencingGuardTest
     @Test
     void shouldAcceptATokenOnceWhenAskedForOnce()
     {
-        final FencingGuard guard = new FencingGuard();
         assertTrue(guard.tryAcceptOnce(FencingToken.of(1, 1)));
         assertFalse(guard.tryAcceptOnce(FencingToken.of(1, 1)));
         assertTrue(guard.tryAccept(FencingToken.of(1, 1)));
@@ -49,7 +48,6 @@ class FencingGuardTest
     @Test
     void shouldNeverAcceptTheTokenThatIsNone()
     {
-        final FencingGuard guard = new FencingGuard();
         assertFalse(guard.tryAccept(FencingToken.NONE));
         assertFalse(guard.tryAcceptOnce(FencingToken.NONE));
     }
@@ -58,7 +56,6 @@ class FencingGuardTest
     @Test
     void shouldCompareUnsigned()
     {
-        final FencingGuard guard = new FencingGuard();
         assertTrue(guard.tryAccept(FencingToken.of(0x7FFF_FFFFL, 5)));
         assertTrue(guard.tryAcceptOnce(FencingToken.of(0x8000_0000L, 1)));
         assertFalse(guard.tryAccept(FencingToken.of(0x7FFF_FFFFL, 6)));
@@ -79,7 +76,6 @@ class FencingGuardTest
     void shouldAcceptEachTokenAtMostOnceAndInOrderWhenManyThreadsAsk() throws InterruptedException
     {
         final int tokens = 20_000;
-        final FencingGuard guard = new FencingGuard();
         final AtomicIntegerArray accepted = new AtomicIntegerArray(tokens + 1);
         final CountDownLatch start = new CountDownLatch(1);
         final boolean[] isRising = {true, true, true, true};

@@ -14,10 +14,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Each token is greater than all before it, for every caller, order and number of threads. */
 class FencingTokenStateTest
 {
+    private final FencingTokenState tokens = new FencingTokenState();
+
     @Test
     void shouldIssueFromTheFirstSequenceOfATerm()
     {
-        final FencingTokenState tokens = new FencingTokenState();
         assertEquals(FencingToken.NONE, tokens.last());
         tokens.beginTerm(3);
         assertEquals(FencingToken.of(3, 1), tokens.issue());
@@ -28,7 +29,6 @@ class FencingTokenStateTest
     @Test
     void shouldGoOnAfterWhatWasObserved()
     {
-        final FencingTokenState tokens = new FencingTokenState();
         tokens.observe(FencingToken.of(3, 77));
         assertEquals(FencingToken.of(3, 78), tokens.issue());
     }
@@ -36,7 +36,6 @@ class FencingTokenStateTest
     @Test
     void shouldNeverGoBackWhenATermOrTokenIsOlder()
     {
-        final FencingTokenState tokens = new FencingTokenState();
         tokens.observe(FencingToken.of(5, 10));
         tokens.beginTerm(5);
         tokens.beginTerm(4);
@@ -50,7 +49,6 @@ class FencingTokenStateTest
     @Test
     void shouldNeverGoBackWhenTheTokenIsNegativeAsALong()
     {
-        final FencingTokenState tokens = new FencingTokenState();
         tokens.observe(FencingToken.of(0x8000_0000L, 5));
         tokens.beginTerm(7);
         assertEquals(FencingToken.of(0x8000_0000L, 6), tokens.issue());
@@ -97,7 +95,6 @@ class FencingTokenStateTest
     @ValueSource(longs = {-1, FencingToken.MAX_PART + 1})
     void shouldRefuseATermThatDoesNotFit(final long term)
     {
-        final FencingTokenState tokens = new FencingTokenState();
         assertThrows(IllegalArgumentException.class, () -> tokens.beginTerm(term));
         assertEquals(FencingToken.NONE, tokens.last());
     }

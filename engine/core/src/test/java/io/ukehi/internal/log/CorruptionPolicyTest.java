@@ -20,7 +20,6 @@ import io.ukehi.sim.SimDiskFaults;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,20 +30,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What becomes of damage, and of what a machine lost that its log had never fsynced. */
 @BothWriteModes
-class CorruptionPolicyTest
+class CorruptionPolicyTest extends RecoveryTest
 {
     private static final String FIRST = SegmentFiles.fileName(0);
-    private static final String SECOND = SegmentFiles.fileName(1);
-    private static final String THIRD = SegmentFiles.fileName(2);
     private static final long TERM = 6;
 
     @Parameter
     private boolean isMapped;
-    private final SimDisk disk = new SimDisk();
-    private final LogHarness harness = new LogHarness(disk, Durability.BATCH);
 
     /** Three segments; not closed, and the last batch not vouched for by any mark. */
     @BeforeEach
+    @Override
     void fill()
     {
         try (HardStateFile hardState = HardStateFile.open(disk))
@@ -52,13 +48,6 @@ class CorruptionPolicyTest
             hardState.store(TERM, 2);
         }
         harness.fillThreeSegments();
-    }
-
-    private SimDisk damaged(final Consumer<SimDisk> damage)
-    {
-        final SimDisk copy = disk.afterKill();
-        damage.accept(copy);
-        return copy;
     }
 
     private LogHarness open(final SimDisk found, final CorruptionPolicy policy)

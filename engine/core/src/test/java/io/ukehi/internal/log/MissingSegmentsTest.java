@@ -30,6 +30,8 @@ class MissingSegmentsTest
     private static final long TERM = 3;
     private static final long OTHER_BOOT = LogHarness.BOOT_ID + 1;
 
+    private final SimDisk disk = new SimDisk();
+
     /** A member as a node makes it, with a term and {@link #SEGMENTS} segments that hold entries. */
     private static LogHarness member(final SimDisk disk, final Durability durability)
     {
@@ -115,7 +117,6 @@ class MissingSegmentsTest
     @ValueSource(ints = {0, 1, SEGMENTS - 1})
     void shouldRefuseAndChangeNothingWhenNobodyCanSendWhatIsMissing(final int firstLost)
     {
-        final SimDisk disk = new SimDisk();
         member(disk, Durability.BATCH);
         final SimDisk found = disk.afterKill();
         loseFrom(found, firstLost);
@@ -131,7 +132,6 @@ class MissingSegmentsTest
     @Test
     void shouldMissTheNewestSegmentWhenTheNextOneIsPrepared()
     {
-        final SimDisk disk = new SimDisk();
         member(disk, Durability.BATCH);
         final SimDisk found = disk.afterKill();
         assertEquals(SegmentFiles.fileName(SEGMENTS), List.of(found.list()).getLast());
@@ -143,7 +143,6 @@ class MissingSegmentsTest
     @Test
     void shouldMissTheNewestSegmentAfterAPowerCut()
     {
-        final SimDisk disk = new SimDisk();
         member(disk, Durability.BATCH);
         final SplittableRandom random = new SplittableRandom(19);
         for (int i = 0; i < 50; i++)
@@ -171,7 +170,6 @@ class MissingSegmentsTest
     @Test
     void shouldMissNothingWhenASegmentThatWasNeverUsedIsGoneAfterAnOrderlyClose()
     {
-        final SimDisk disk = new SimDisk();
         final LogHarness member = member(disk, Durability.BATCH);
         member.log.close();
         final SimDisk found = disk.afterKill();
@@ -237,7 +235,6 @@ class MissingSegmentsTest
     @Test
     void shouldMissALogThatAnEarlierVersionHadWhenTheMemberHasATermOrSnapshots()
     {
-        final SimDisk disk = new SimDisk();
         member(disk, Durability.BATCH);
         final SimDisk found = disk.afterKill();
         found.lose(SegmentsFile.FILE_NAME);
@@ -255,7 +252,6 @@ class MissingSegmentsTest
     @Test
     void shouldNoteHowFarTheLogOfAnEarlierVersionGoesWhenItIsFirstOpened()
     {
-        final SimDisk disk = new SimDisk();
         final LogHarness member = member(disk, Durability.BATCH);
         final SimDisk earlier = disk.afterKill();
         earlier.lose(SegmentsFile.FILE_NAME);
@@ -273,7 +269,6 @@ class MissingSegmentsTest
     @Test
     void shouldTellFilesThatWentWithTheMachineFromMissingOnesWhenNothingWasSynced()
     {
-        final SimDisk disk = new SimDisk();
         final LogHarness member = member(disk, Durability.ASYNC);
         final SimDisk found = disk.afterKill();
         loseFrom(found, SEGMENTS - 1);
@@ -289,7 +284,6 @@ class MissingSegmentsTest
     @Test
     void shouldBeginAnewAndKeepEverythingWhenALogIsSetAside()
     {
-        final SimDisk disk = new SimDisk();
         final LogHarness member = member(disk, Durability.BATCH);
         final SimDisk whole = disk.afterKill();
         SegmentedLog.setAside(whole);
@@ -322,7 +316,6 @@ class MissingSegmentsTest
     @Test
     void shouldRefuseADirectoryWhenItsIdentityOrItsVoteIsMissingBesideTheNoteOfALog()
     {
-        final SimDisk disk = new SimDisk();
         member(disk, Durability.BATCH);
         final SimDisk found = disk.afterKill();
         loseFrom(found, 0);
@@ -335,7 +328,6 @@ class MissingSegmentsTest
     @Test
     void shouldRefuseAVoteThatIsMissingWhenAnEndedDoubtSaysThatThereWasOne()
     {
-        final SimDisk disk = new SimDisk();
         try (DoubtFile doubt = DoubtFile.open(disk))
         {
             doubt.raise(DoubtFile.UNBOUNDED, 0, DoubtFile.Reason.NEW_DIRECTORY);

@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Test;
 /** What a replica tells of commands that do not simply commit. */
 class ReplicaOutcomeTest extends ReplicaHarness
 {
+    private final InMemoryLog other = new InMemoryLog();
+
     /** An append of another leader: all entries of its log after an index. */
     private void follow(
         final int leaderId, final long term, final InMemoryLog of, final long prevIndex, final long commitIndex)
@@ -39,7 +41,6 @@ class ReplicaOutcomeTest extends ReplicaHarness
         propose(1, "a");
         propose(2, "b");
         cycle();
-        final InMemoryLog other = new InMemoryLog();
         write(other, 5, 50, "x");
         write(other, 5, 51, "y");
         follow(2, 5, other, 0, 0);
@@ -56,7 +57,6 @@ class ReplicaOutcomeTest extends ReplicaHarness
         lead(3);
         propose(1, "a");
         cycle();
-        final InMemoryLog other = new InMemoryLog();
         final EntryCursor cursor = log.newCursor();
         log.read(1, 2, Integer.MAX_VALUE, cursor);
         assertTrue(other.verify(cursor, cursor.buffer(), cursor.offset(), cursor.length()));
@@ -82,7 +82,6 @@ class ReplicaOutcomeTest extends ReplicaHarness
             assertEquals(12 + i, propose(i, "lost"));
         }
         cycle();
-        final InMemoryLog other = new InMemoryLog();
         write(other, 5, 50, "x");
         follow(2, 5, other, 0, 0);
         assertEquals(1, log.lastIndex());
@@ -136,7 +135,6 @@ class ReplicaOutcomeTest extends ReplicaHarness
     {
         start(3, 0);
         cycle();
-        final InMemoryLog other = new InMemoryLog();
         other.append(EntryType.COMMAND, 5, FencingToken.of(5, 1), 0, new UnsafeBuffer(new byte[15]), 0, 15);
         write(other, 5, 50, "x");
         follow(2, 5, other, 0, 2);
@@ -148,7 +146,6 @@ class ReplicaOutcomeTest extends ReplicaHarness
     {
         start(3, 0);
         cycle();
-        final InMemoryLog other = new InMemoryLog();
         for (final String text : new String[]{"an", "older", ""})
         {
             other.append(EntryType.BARE_COMMAND, 5, 0, 0,

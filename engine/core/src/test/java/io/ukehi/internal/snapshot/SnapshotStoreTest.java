@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SnapshotStoreTest
 {
     private final SimDisk disk = new SimDisk();
+    private final Snapshots snapshots = new Snapshots(disk);
 
     @Test
     void shouldGiveBackWhatWasWrittenWhenOpenedAgain()
@@ -102,7 +103,6 @@ class SnapshotStoreTest
     @Test
     void shouldKeepNoMoreThanRetained()
     {
-        final Snapshots snapshots = new Snapshots(disk);
         for (int index = 10; index <= 50; index += 10)
         {
             snapshots.take(index, 3);
@@ -118,7 +118,6 @@ class SnapshotStoreTest
     @Test
     void shouldLeaveNoManifestWithoutItsPartsWhenPowerGoesWhileTheOldestIsRemoved()
     {
-        final Snapshots snapshots = new Snapshots(disk);
         snapshots.take(10, 5);
         final String stem = SnapshotFiles.stem(10, Snapshots.term(10));
         final List<String> whole = filesOf(stem, disk);
@@ -157,7 +156,6 @@ class SnapshotStoreTest
     @Test
     void shouldKeepASnapshotWhileItIsRead()
     {
-        final Snapshots snapshots = new Snapshots(disk);
         snapshots.take(10, 3);
         final SnapshotInput input = snapshots.store.read(snapshots.store.newest(), 0);
         snapshots.take(20, 3);
@@ -171,7 +169,6 @@ class SnapshotStoreTest
     @Test
     void shouldKeepOnlyTheHeldSnapshotOfTheOldOnes()
     {
-        final Snapshots snapshots = new Snapshots(disk);
         snapshots.take(10, 3);
         final SnapshotHold hold = snapshots.store.hold();
         for (int index = 20; index <= 60; index += 10)
@@ -191,7 +188,6 @@ class SnapshotStoreTest
     @Test
     void shouldNotTakeWhatIsThereAlready()
     {
-        final Snapshots snapshots = new Snapshots(disk);
         snapshots.take(10, 3);
         assertNull(snapshots.store.take(10, 1));
         assertNull(snapshots.store.take(9, 1));
@@ -203,7 +199,6 @@ class SnapshotStoreTest
     @Test
     void shouldFallBackWhenTheNewestIsDamaged()
     {
-        final Snapshots snapshots = new Snapshots(disk);
         snapshots.take(10, 3);
         snapshots.take(20, 5);
         disk.flipBit(SnapshotFiles.part(SnapshotFiles.stem(20, Snapshots.term(20)), 2), 700, 3);
@@ -220,7 +215,6 @@ class SnapshotStoreTest
     @Test
     void shouldTrustOnlyTheSnapshotThatWasFoundIntact()
     {
-        final Snapshots snapshots = new Snapshots(disk);
         snapshots.take(10, 3);
         snapshots.take(20, 5);
         disk.flipBit(SnapshotFiles.part(SnapshotFiles.stem(20, Snapshots.term(20)), 2), 700, 3);
@@ -233,7 +227,6 @@ class SnapshotStoreTest
     @Test
     void shouldFallBackWhenAPartIsMissing()
     {
-        final Snapshots snapshots = new Snapshots(disk);
         snapshots.take(10, 3);
         snapshots.take(20, 5);
         disk.lose(SnapshotFiles.part(SnapshotFiles.stem(20, Snapshots.term(20)), 1));
@@ -393,7 +386,6 @@ class SnapshotStoreTest
     @Test
     void shouldLeaveNothingBehindWhenTheDiskIsFull()
     {
-        final Snapshots snapshots = new Snapshots(disk);
         snapshots.take(10, 2);
         final long before = disk.allocated();
         disk.capacity(before + 2048);
@@ -406,7 +398,6 @@ class SnapshotStoreTest
     @Test
     void shouldSayThatStorageFailedWhenAFsyncFails()
     {
-        final Snapshots snapshots = new Snapshots(disk);
         final SnapshotOutput output = snapshots.store.take(10, 1);
         snapshots.work();
         assertTrue(output.hasRoom());

@@ -24,6 +24,7 @@ class SessionsTest
     private final Sessions sessions = new Sessions();
     private long clusterTimeNs = 1_000_000 * MS;
     private long term = 1;
+    private final ExpandableArrayBuffer bytes = new ExpandableArrayBuffer();
 
     private SessionState open(final long index, final long clientId)
     {
@@ -195,7 +196,6 @@ class SessionsTest
     @Test
     void shouldBeTheSameAfterItIsWrittenAndRead()
     {
-        final ExpandableArrayBuffer bytes = new ExpandableArrayBuffer();
         final int length = filled().writeTo(bytes, 5);
         final Sessions copy = new Sessions();
         copy.open(1, 2, TIMEOUT, 10, 4, 100);
@@ -229,7 +229,6 @@ class SessionsTest
     void shouldWriteAnOwnerSoThatOlderVersionsRefuseTheTable()
     {
         open(3, 30).owner = SHOP;
-        final ExpandableArrayBuffer bytes = new ExpandableArrayBuffer();
         sessions.writeTo(bytes, 0);
         assertTrue(bytes.getLong(24 + 4 * Long.BYTES) < 0);
     }
@@ -240,7 +239,6 @@ class SessionsTest
         final SessionState session = open(3, 30);
         final ExpandableArrayBuffer plain = new ExpandableArrayBuffer();
         final int length = sessions.writeTo(plain, 0);
-        final ExpandableArrayBuffer bytes = new ExpandableArrayBuffer();
         bytes.putBytes(0, plain, 0, 24);
         bytes.putLong(24, -6);
         bytes.putBytes(32, new byte[]{1, 4, 's', 'h', 'o', 'p'});
@@ -254,7 +252,6 @@ class SessionsTest
     @Test
     void shouldRefuseAWrittenTableThatIsCutShort()
     {
-        final ExpandableArrayBuffer bytes = new ExpandableArrayBuffer();
         final int length = filled().writeTo(bytes, 0);
         int refused = 0;
         for (int cut = 0; cut < length; cut++)

@@ -26,6 +26,8 @@ class StagedFileTest
     private static final int PAGE = MappedFile.PAGE_LENGTH;
     private static final int LENGTH = 8 * PAGE;
 
+    private final byte[] expected = new byte[LENGTH];
+
     @TempDir
     private Path directory;
     private FileStorage storage;
@@ -61,7 +63,6 @@ class StagedFileTest
     @EnumSource(value = Storage.Mapping.class, names = {"STAGED", "STAGED_UNSYNCED", "SHARED", "SHARED_UNSYNCED"})
     void shouldPutIntoTheFileWhatIsWrittenAndNothingElse(final Storage.Mapping mapping) throws IOException
     {
-        final byte[] expected = new byte[LENGTH];
         try (StorageFile file = storage.create("a", LENGTH, mapping))
         {
             allocate(file);
@@ -132,7 +133,6 @@ class StagedFileTest
     void shouldHoldNothingOfWhatItHeldWhenARecycledFileIsNotSynced() throws IOException
     {
         assertArrayEquals(new byte[LENGTH], recycled(Storage.Mapping.STAGED_UNSYNCED, file -> {}));
-        final byte[] expected = new byte[LENGTH];
         expected[5 * PAGE] = 1;
         assertArrayEquals(expected, recycled(Storage.Mapping.STAGED_UNSYNCED, file ->
         {
@@ -144,7 +144,6 @@ class StagedFileTest
     @Test
     void shouldWriteNothingTwiceWhenARecycledFileIsSynced() throws IOException
     {
-        final byte[] expected = new byte[LENGTH];
         Arrays.fill(expected, PAGE, LENGTH, (byte)7);
         assertArrayEquals(expected, recycled(Storage.Mapping.STAGED, file -> {}));
 
@@ -169,7 +168,6 @@ class StagedFileTest
     @Test
     void shouldHoldZerosAfterWhatIsWrittenWhenTheRestOfARecycledFileIsCleared() throws IOException
     {
-        final byte[] expected = new byte[LENGTH];
         assertArrayEquals(expected, recycled(Storage.Mapping.STAGED, StorageFile::clearRest));
 
         Arrays.fill(expected, PAGE, 2 * PAGE + 11, (byte)1);

@@ -21,6 +21,9 @@ class PeerVersionsTest extends PeerMessageTest
     private static final int SPEAKER_LENGTH = 16;
     private static final int LATER = ClusterVersion.PRESENT + 1;
 
+    private final PeerMessageSamples.KeepingLink link = new PeerMessageSamples.KeepingLink();
+    private final PeerPublisher publisher = new PeerPublisher(CLUSTER_ID, GROUP_ID, FROM_ID, link);
+
     @Test
     void shouldDropBlocksOfAnotherLengthThanTheirVersionHas()
     {
@@ -38,8 +41,6 @@ class PeerVersionsTest extends PeerMessageTest
     @Test
     void shouldReadLaterVersionsThatHaveMoreToSay()
     {
-        final PeerMessageSamples.KeepingLink link = new PeerMessageSamples.KeepingLink();
-        final PeerPublisher publisher = new PeerPublisher(CLUSTER_ID, GROUP_ID, FROM_ID, link);
         for (int i = 0; i < 1_000; i++)
         {
             final int template = TEMPLATES[i % TEMPLATES.length];
@@ -57,8 +58,6 @@ class PeerVersionsTest extends PeerMessageTest
     @Test
     void shouldReadTheFirstVersion()
     {
-        final PeerMessageSamples.KeepingLink link = new PeerMessageSamples.KeepingLink();
-        final PeerPublisher publisher = new PeerPublisher(CLUSTER_ID, GROUP_ID, FROM_ID, link);
         publisher.setSenderIds(7, 8);
         for (int i = 0; i < 1_000; i++)
         {
@@ -75,8 +74,6 @@ class PeerVersionsTest extends PeerMessageTest
     @Test
     void shouldReadIntroductionsWithAndWithoutTheLogOfTheirSender()
     {
-        final PeerMessageSamples.KeepingLink link = new PeerMessageSamples.KeepingLink();
-        final PeerPublisher publisher = new PeerPublisher(CLUSTER_ID, GROUP_ID, FROM_ID, link);
         publisher.setSenderIds(7, 8);
         final Introduction own = new Introduction();
         own.logId = 1;
@@ -132,7 +129,6 @@ class PeerVersionsTest extends PeerMessageTest
     @Test
     void shouldTellTheProtocolAndReadTheFourthWithoutALowestVersion()
     {
-        final PeerMessageSamples.KeepingLink link = new PeerMessageSamples.KeepingLink();
         final Introduction own = PeerMessageSamples.introduction(1, 0, "a");
         own.rulesVersion = 3;
         own.lowestRulesVersion = 2;
@@ -171,8 +167,6 @@ class PeerVersionsTest extends PeerMessageTest
     @Test
     void shouldTellWhoSpeaksAndDropWhatTheRulesDoNotHear()
     {
-        final PeerMessageSamples.KeepingLink link = new PeerMessageSamples.KeepingLink();
-        final PeerPublisher publisher = new PeerPublisher(CLUSTER_ID, GROUP_ID, FROM_ID, link);
         publisher.setSenderIds(7, 8);
         for (final int template : TEMPLATES)
         {
