@@ -8,9 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.fencing.FencingToken;
-import io.ukehi.internal.os.DirectBuffers;
 import io.ukehi.internal.raft.AckKind;
-import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.ForkedLogException;
 import io.ukehi.internal.raft.InMemoryCluster;
@@ -81,9 +79,7 @@ class ForkTest
         SoloRaft.write(other, 1, 1);
         final byte[] payload = "another".getBytes(StandardCharsets.US_ASCII);
         other.append(EntryType.COMMAND, 2, FencingToken.of(2, 3), 0, new UnsafeBuffer(payload), 0, payload.length);
-        final EntryCursor cursor = other.newCursor();
-        other.read(3, 3, Integer.MAX_VALUE, cursor);
-        final byte[] frames = DirectBuffers.copyOf(cursor.buffer(), cursor.offset(), cursor.length());
+        final byte[] frames = other.bytesOf(3, 3);
 
         solo.raft.step(append(2, 5, 1, 2, 1, 0, frames));
 
@@ -101,9 +97,7 @@ class ForkTest
         {
             other.append(EntryType.COMMAND, 1, FencingToken.of(1, i), 0, new UnsafeBuffer(payload), 0, payload.length);
         }
-        final EntryCursor cursor = other.newCursor();
-        other.read(3, 3, Integer.MAX_VALUE, cursor);
-        final byte[] frames = DirectBuffers.copyOf(cursor.buffer(), cursor.offset(), cursor.length());
+        final byte[] frames = other.bytesOf(3, 3);
 
         solo.raft.step(append(2, 5, 1, 2, 1, 0, frames));
 
@@ -136,9 +130,7 @@ class ForkTest
         SoloRaft.write(other, 1);
         other.append(EntryType.COMMAND, term, FencingToken.of(term, 2), 0, new UnsafeBuffer(new byte[1]), 0, 1);
         SoloRaft.write(other, term + 1);
-        final EntryCursor cursor = other.newCursor();
-        other.read(fromIndex, 3, Integer.MAX_VALUE, cursor);
-        final byte[] frames = DirectBuffers.copyOf(cursor.buffer(), cursor.offset(), cursor.length());
+        final byte[] frames = other.bytesOf(fromIndex, 3);
         solo.raft.step(
             append(2, term + 1, 4 - fromIndex, fromIndex - 1, other.termAt(fromIndex - 1), commitIndex, frames));
         solo.cycle();

@@ -7,9 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ukehi.fencing.FencingToken;
 import io.ukehi.fencing.FencingTokenState;
-import io.ukehi.internal.os.DirectBuffers;
 import io.ukehi.internal.raft.AckKind;
-import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.HardStateStore;
 import io.ukehi.internal.raft.InMemoryCluster;
@@ -120,9 +118,7 @@ final class SoloRaft implements RaftListener, RaftEvents
     {
         final InMemoryLog of = new InMemoryLog();
         write(of, terms);
-        final EntryCursor cursor = of.newCursor();
-        of.read(fromIndex, of.lastIndex(), Integer.MAX_VALUE, cursor);
-        return DirectBuffers.copyOf(cursor.buffer(), cursor.offset(), cursor.length());
+        return of.bytesOf(fromIndex, of.lastIndex());
     }
 
     /** An append by a leader whose log has these terms, of all entries after an index. */

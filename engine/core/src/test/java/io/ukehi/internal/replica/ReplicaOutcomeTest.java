@@ -25,10 +25,7 @@ class ReplicaOutcomeTest extends ReplicaHarness
     private void follow(
         final int leaderId, final long term, final InMemoryLog of, final long prevIndex, final long commitIndex)
     {
-        final EntryCursor cursor = of.newCursor();
-        of.read(prevIndex + 1, of.lastIndex(), Integer.MAX_VALUE, cursor);
-        final byte[] frames = new byte[cursor.length()];
-        cursor.buffer().getBytes(cursor.offset(), frames);
+        final byte[] frames = of.bytesOf(prevIndex + 1, of.lastIndex());
         replica.raft().step(append(leaderId, term, 1, prevIndex, of.termAt(prevIndex), commitIndex, frames));
         cycle();
     }

@@ -14,7 +14,6 @@ import io.ukehi.fencing.FencingToken;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.raft.AckKind;
 import io.ukehi.internal.raft.DoubtStore;
-import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.InMemoryHardState;
 import io.ukehi.internal.raft.InMemoryLog;
@@ -168,10 +167,7 @@ class ReplicaQueryTest
                 EntryType.COMMAND, TERM_OF_OTHERS, FencingToken.of(TERM_OF_OTHERS, i), 0,
                 new UnsafeBuffer(new byte[16]), 0, 16);
         }
-        final EntryCursor cursor = of.newCursor();
-        of.read(1, entries, Integer.MAX_VALUE, cursor);
-        final byte[] frames = new byte[cursor.length()];
-        cursor.buffer().getBytes(cursor.offset(), frames);
+        final byte[] frames = of.bytesOf(1, entries);
         replica.raft().step(append(2, TERM_OF_OTHERS, 1, 0, 0, commitIndex, frames));
     }
 
