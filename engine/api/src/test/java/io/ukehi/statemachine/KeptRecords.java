@@ -12,6 +12,16 @@ public final class KeptRecords implements SnapshotWriter
     public final List<byte[]> records = new ArrayList<>();
     public int room;
 
+    /** A writer that keeps nothing: it hands each record to a loader. */
+    public static SnapshotWriter into(final SnapshotLoader loader)
+    {
+        return (buffer, offset, length) ->
+        {
+            loader.onRecord(buffer, offset, length);
+            return true;
+        };
+    }
+
     /** Lets a task write so many records at most, and returns whether it is done. */
     public boolean write(final SnapshotTask task, final int count)
     {

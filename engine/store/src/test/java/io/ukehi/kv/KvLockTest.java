@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
+import io.ukehi.statemachine.KeptRecords;
 import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.statemachine.SnapshotTask;
 import java.lang.management.ManagementFactory;
@@ -252,11 +253,7 @@ class KvLockTest
         final KvHarness loaded = new KvHarness();
         final SnapshotLoader loader = loaded.store.onLoadSnapshot();
         final SnapshotTask task = kv.store.onTakeSnapshot();
-        assertTrue(task.doWork((buffer, offset, length) ->
-        {
-            loader.onRecord(buffer, offset, length);
-            return true;
-        }));
+        assertTrue(task.doWork(KeptRecords.into(loader)));
         task.close();
         loader.onEnd();
         for (int session = 7; session < 10; session++)
@@ -280,11 +277,7 @@ class KvLockTest
         kv.store.onSessionClosed(7, 0);
         final KvHarness loaded = new KvHarness();
         final SnapshotLoader loader = loaded.store.onLoadSnapshot();
-        assertTrue(task.doWork((buffer, offset, length) ->
-        {
-            loader.onRecord(buffer, offset, length);
-            return true;
-        }));
+        assertTrue(task.doWork(KeptRecords.into(loader)));
         task.close();
         assertEquals(digest, loaded.store.stateDigest());
         assertEquals(0, kv.store.size());

@@ -1,6 +1,7 @@
 package io.ukehi.kv;
 
 import io.ukehi.internal.table.TreeVerifier;
+import io.ukehi.statemachine.KeptRecords;
 import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.statemachine.SnapshotTask;
 import java.util.List;
@@ -154,11 +155,7 @@ class KvTransactionTest
         final KvHarness loaded = new KvHarness();
         final SnapshotTask task = kv.store.onTakeSnapshot();
         final SnapshotLoader loader = loaded.store.onLoadSnapshot();
-        assertTrue(task.doWork((buffer, offset, length) ->
-        {
-            loader.onRecord(buffer, offset, length);
-            return true;
-        }));
+        assertTrue(task.doWork(KeptRecords.into(loader)));
         task.close();
         loader.onEnd();
         assertEquals(kv.store.stateDigest(), loaded.store.stateDigest());

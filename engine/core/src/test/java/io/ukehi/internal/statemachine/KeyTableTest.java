@@ -1,6 +1,7 @@
 package io.ukehi.internal.statemachine;
 
 import io.ukehi.internal.raft.KeyTerms;
+import io.ukehi.statemachine.KeptRecords;
 import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.statemachine.SnapshotTask;
 import io.ukehi.statemachine.SnapshotWriter;
@@ -179,12 +180,8 @@ class KeyTableTest
     {
         add("k", NO_OWNER, new byte[101]);
         final SnapshotLoader loader = new Keys().load(100);
-        final Throwable refusal = assertThrows(IllegalArgumentException.class, () -> keys.freeze().doWork(
-            (buffer, offset, length) ->
-            {
-                loader.onRecord(buffer, offset, length);
-                return true;
-            }));
+        final Throwable refusal = assertThrows(IllegalArgumentException.class,
+            () -> keys.freeze().doWork(KeptRecords.into(loader)));
         assertTrue(refusal.getMessage().contains("ukehi.max.reply.length"), refusal.getMessage());
     }
 
@@ -210,11 +207,7 @@ class KeyTableTest
         final Keys loaded = new Keys();
         loaded.agree(keys.terms());
         final SnapshotLoader loader = loaded.load(100);
-        assertTrue(keys.freeze().doWork((buffer, offset, length) ->
-        {
-            loader.onRecord(buffer, offset, length);
-            return true;
-        }));
+        assertTrue(keys.freeze().doWork(KeptRecords.into(loader)));
         assertEquals(keys.digest(), loaded.digest());
         assertFalse(loaded.hasExpired(1_101));
         loaded.forget(1_102, 1);

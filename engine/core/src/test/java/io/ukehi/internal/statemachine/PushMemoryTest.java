@@ -3,6 +3,7 @@ package io.ukehi.internal.statemachine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.statemachine.KeptRecords;
 import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.statemachine.SnapshotTask;
 import java.util.Collections;
@@ -43,11 +44,7 @@ class PushMemoryTest
             publish(40);
             final Pushes loaded = new Pushes(LENGTH);
             final SnapshotLoader loader = loaded.load();
-            assertTrue(task.doWork((buffer, offset, length) ->
-            {
-                loader.onRecord(buffer, offset, length);
-                return true;
-            }));
+            assertTrue(task.doWork(KeptRecords.into(loader)));
             task.close();
             assertEquals(digest, loaded.digest());
         }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.internal.os.DirectBuffers;
+import io.ukehi.statemachine.KeptRecords;
 import io.ukehi.statemachine.Services;
 import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.statemachine.SnapshotTask;
@@ -142,11 +143,7 @@ class PushesTest
         final Pushes loaded = new Pushes(MAX_LENGTH, PAGE_LENGTH);
         loaded.mayBeUnequal = true;
         final SnapshotLoader loader = loaded.load();
-        assertTrue(pushes.freeze().doWork((buffer, offset, length) ->
-        {
-            loader.onRecord(buffer, offset, length);
-            return true;
-        }));
+        assertTrue(pushes.freeze().doWork(KeptRecords.into(loader)));
         loader.onEnd();
         for (final Pushes member : List.of(pushes, loaded))
         {
