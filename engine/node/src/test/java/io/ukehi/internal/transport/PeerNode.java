@@ -6,6 +6,7 @@ import io.aeron.driver.DefaultNameResolver;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.NameResolverAgent;
 import io.aeron.driver.ThreadingMode;
+import io.ukehi.internal.aeron.TestDrivers;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.internal.raft.Introduction;
 import io.ukehi.internal.raft.PeerHandler;
@@ -39,14 +40,12 @@ final class PeerNode implements AutoCloseable
     {
         nodeId = builder.nodeId;
         hasThreads = builder.hasThreads;
-        driver = MediaDriver.launch(new MediaDriver.Context()
-            .aeronDirectoryName(CommonContext.generateRandomDirName())
+        driver = MediaDriver.launch(TestDrivers.context(CommonContext.generateRandomDirName())
             .threadingMode(hasThreads ? ThreadingMode.SHARED : ThreadingMode.INVOKER)
             .nameResolver(builder.resolver)
             .publicationConnectionTimeoutNs(builder.connectionTimeoutMs * 1_000_000L)
             // What is provoked here is not news.
-            .errorHandler(error -> {})
-            .dirDeleteOnShutdown(true));
+            .errorHandler(error -> {}));
         aeron = Aeron.connect(new Aeron.Context()
             .aeronDirectoryName(driver.aeronDirectoryName())
             .useConductorAgentInvoker(!hasThreads)

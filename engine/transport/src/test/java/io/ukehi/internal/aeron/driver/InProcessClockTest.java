@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.aeron.Aeron;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
+import io.ukehi.internal.aeron.TestDrivers;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,10 +40,8 @@ class InProcessClockTest
     void open()
     {
         wallClock.update(500_000 * HOUR_MS);
-        driver = MediaDriver.launch(new MediaDriver.Context()
-            .aeronDirectoryName(directory.resolve("driver").toString())
-            .threadingMode(ThreadingMode.INVOKER).epochClock(wallClock).nanoClock(nanoClock)
-            .dirDeleteOnShutdown(true));
+        driver = MediaDriver.launch(TestDrivers.context(directory.resolve("driver").toString())
+            .threadingMode(ThreadingMode.INVOKER).epochClock(wallClock).nanoClock(nanoClock));
         aeron = Aeron.connect(new Aeron.Context()
             .aeronDirectoryName(driver.aeronDirectoryName())
             .driverAgentInvoker(driver.sharedAgentInvoker()).useConductorAgentInvoker(true)

@@ -12,6 +12,7 @@ import io.aeron.driver.MediaDriver;
 import io.aeron.driver.Sender;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.protocol.DataHeaderFlyweight;
+import io.ukehi.internal.aeron.TestDrivers;
 import io.ukehi.internal.aeron.driver.SteadyInvoker;
 import io.ukehi.internal.aeron.version.AeronInternals;
 import java.net.InetSocketAddress;
@@ -45,11 +46,9 @@ class DriverSocketsTest
     @BeforeEach
     void connect()
     {
-        driver = MediaDriver.launch(sockets.applyTo(new MediaDriver.Context()
-            .aeronDirectoryName(CommonContext.generateRandomDirName())
+        driver = MediaDriver.launch(sockets.applyTo(TestDrivers.context(CommonContext.generateRandomDirName())
             .nanoClock(() -> nowNs)
-            .threadingMode(ThreadingMode.INVOKER)
-            .dirDeleteOnShutdown(true)));
+            .threadingMode(ThreadingMode.INVOKER)));
         invoked = sockets.invokedBy(driver.sharedAgentInvoker());
         aeron = Aeron.connect(new Aeron.Context()
             .aeronDirectoryName(driver.aeronDirectoryName())
