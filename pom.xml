@@ -293,7 +293,7 @@
                             <arguments>
                                 <argument>${project.basedir}/src/build/MessageTables.java</argument>
                                 <argument>${project.basedir}/codecs/src/main/resources/sbe</argument>
-                                <argument>${project.build.directory}/generated-site/markdown</argument>
+                                <argument>${project.build.directory}/generated-site/markdown/internals</argument>
                             </arguments>
                         </configuration>
                     </execution>

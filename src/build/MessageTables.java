@@ -24,7 +24,7 @@ public final class MessageTables
     {
     }
 
-    /** Two directories: that of the schemas, and that of the generated pages. */
+    /** Two directories: that of the schemas, and that of the generated page, which must render beside protocol.md. */
     public static void main(final String[] args) throws IOException, ParserConfigurationException, SAXException
     {
         final MessageTables tables = new MessageTables();

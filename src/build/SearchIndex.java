@@ -21,22 +21,22 @@ public final class SearchIndex
     {
         final StringJoiner sections = new StringJoiner(",\n", "window.manualSections = [\n", "\n];\n");
         final List<Path> pages;
-        try (Stream<Path> files = Files.list(Path.of(args[0])))
+        try (Stream<Path> files = Files.walk(Path.of(args[0])))
         {
             pages = files.filter(file -> file.toString().endsWith(".md")).sorted().toList();
         }
         for (final Path page : pages)
         {
-            addPage(page, sections);
+            addPage(page, Path.of(args[0]).relativize(page).toString().replace('\\', '/'), sections);
         }
         final Path target = Path.of(args[1]);
         Files.createDirectories(target.resolve("js"));
         Files.writeString(target.resolve("js/search-index.js"), sections.toString());
     }
 
-    private static void addPage(final Path page, final StringJoiner sections) throws IOException
+    private static void addPage(final Path page, final String name, final StringJoiner sections) throws IOException
     {
-        final String url = page.getFileName().toString().replace(".md", ".html");
+        final String url = name.replace(".md", ".html");
         final StringBuilder text = new StringBuilder();
         String title = null;
         String heading = null;

@@ -17,7 +17,7 @@ accounts=10000
 batch=8189
 replicas=10.77.0.1:3000,10.77.0.2:3000,10.77.0.3:3000
 
-# The commands of ledger.md, and the option that embedding.md advises for Linux.
+# The commands of buffers.md, and the option that embedding.md advises for Linux.
 classes="classes:$jar:$tree/engine/target/lib/*"
 "$jdk/bin/javac" -cp "$classes" -d classes \
     "$tree"/src/examples/ledger/src/main/java/com/example/ledger/Ledger{,Node}.java \

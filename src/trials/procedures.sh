@@ -132,7 +132,7 @@ find_leader()
     followers=($(printf '%s\n' "${ids[@]}" | grep -vx "$leader"))
 }
 
-# membership.md, "A machine that has lost its disk": replace ID
+# recovery.md, "A machine has lost its disk": replace ID
 replace()
 {
     rm -rf "$1"
@@ -142,7 +142,8 @@ replace()
     must members add "$(members "$1")" --timeout 20
 }
 
-# Step 1 of "Restore a cluster" in backup.md. The new cluster has the same addresses.
+# Step 1 of "Restore a cluster" in backup.md, and the settings of steps 4 and 5.
+# The new cluster has the same addresses.
 retire()
 {
     stop_all
@@ -260,7 +261,7 @@ have_accepted()
     done
 }
 
-# changing.md, "Pass over the entry".
+# changing.md, "Skip an entry".
 procedure_skip()
 {
     begin_cluster
@@ -321,7 +322,7 @@ procedure_restore-backup()
     mv monday acknowledged
 }
 
-# backup.md, "Restore to a moment". The payments after the moment must be gone.
+# backup.md, "Point-in-time recovery". The payments after the moment must be gone.
 procedure_restore-archive()
 {
     begin_cluster
@@ -333,7 +334,7 @@ procedure_restore-archive()
     mv monday acknowledged
 }
 
-# damage.md, "When half of the members are doubtful". One machine is lost, and the others run on copies.
+# recovery.md, "Half of the voters are doubtful". One machine is lost, and the others run on copies.
 procedure_recover-doubtful()
 {
     begin_cluster
@@ -362,7 +363,7 @@ procedure_recover-doubtful()
 }
 is_archived() { [ "$(status "$1" | field archivedIndex)" = "$(status "$1" | field appliedIndex)" ]; }
 
-# membership.md, "When the majority is gone for good".
+# recovery.md, "The majority is gone for good".
 procedure_recover-alone()
 {
     begin_cluster
@@ -380,7 +381,7 @@ procedure_recover-alone()
     voters_are 3 4 5
 }
 
-# far-apart.md, "A second site".
+# recovery.md, "Fail over to a second site".
 procedure_recover-voters()
 {
     begin_cluster

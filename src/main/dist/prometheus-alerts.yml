@@ -1,5 +1,6 @@
 # Alert rules for Prometheus. The scrape job may have any name and may cover several clusters, which the label
-# "identity" of ukehi_voters tells apart. The runbook that each alert names says what to do.
+# "identity" of ukehi_voters tells apart. The runbook that each alert names says what to do. It is a page of Ukehi's
+# manual, which is not in this package, but in the directory src/site/markdown of the source.
 #
 #   scrape_configs:
 #     - job_name: ukehi

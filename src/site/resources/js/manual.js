@@ -1,6 +1,7 @@
 // Anchors, search and a menu for the rendered manual. search-index.js has the text, so that all works without a server.
 (function () {
     "use strict";
+    const root = new URL("..", document.currentScript.src);
     const headings = [...document.querySelectorAll("#bodyColumn h1, #bodyColumn h2, #bodyColumn h3")];
 
     // The names that links have in the repository, as in "#a-new-machine".
@@ -72,7 +73,7 @@
             .filter(hit => hit.score > 0).sort((a, b) => b.score - a.score).slice(0, 10);
         for (const {section} of hits) {
             const link = list.appendChild(document.createElement("li")).appendChild(document.createElement("a"));
-            link.href = section.url;
+            link.href = new URL(section.url, root);
             link.appendChild(document.createElement("b")).textContent =
                 section.page === section.heading ? section.page : section.page + " › " + section.heading;
             link.appendChild(document.createElement("span")).textContent = excerpt(section.text, phrase, words[0]);

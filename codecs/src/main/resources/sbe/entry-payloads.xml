@@ -1,8 +1,8 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
 <!--
-  The payloads of log entries. The entry's frame has its type (wal-format.md), so the payload needs no SBE header. A command's
-  payload begins with its block, and the user's bytes follow. It has the same layout as the end of a CommandRecord in the client's
-  message, so that a command is copied only once, from the Aeron buffer into the log.
+  The payloads of log entries. The entry's frame has its type (internals/formats.md), so the payload needs no SBE header. A
+  command's payload begins with its block, and the user's bytes follow. It has the same layout as the end of a CommandRecord in the
+  client's message, so that a command is copied only once, from the Aeron buffer into the log.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.ukehi.codecs.entry" id="3" version="1" semanticVersion="1.0"

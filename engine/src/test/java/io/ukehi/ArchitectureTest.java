@@ -241,8 +241,8 @@ class ArchitectureTest
     @Test
     void shouldDescribeEveryPackageInTheManual()
     {
-        final Stream<String> described = Manual.rows(Manual.section(Manual.page("architecture.md"), "Packages"))
-            .stream().map(List::getFirst);
+        final String page = Manual.page("internals/architecture.md");
+        final Stream<String> described = Manual.rows(Manual.section(page, "Packages")).stream().map(List::getFirst);
         final Stream<String> present = ENGINE.stream().map(JavaClass::getPackageName)
             .filter(name -> !name.contains(".codecs")).map(name -> name.substring(BASE.length() + 1));
         assertEquals(present.distinct().sorted().toList(), described.sorted().toList());

@@ -46,7 +46,7 @@ class TestSelectionTest
             "<excludedGroups>long</excludedGroups>.*</profile>" +
             "<profile><id>stress</id><properties><excludedGroups/>.*"), profiles);
         assertTrue(read(ROOT.resolve("README.md")).contains("\n" + SHORT + "\n"));
-        final String page = read(ROOT.resolve("src/site/markdown/testing.md"));
+        final String page = read(ROOT.resolve("src/site/markdown/internals/contributing.md"));
         assertTrue(page.contains("`" + SHORT + "`") && page.contains("`" + LONG + "`"));
     }
 

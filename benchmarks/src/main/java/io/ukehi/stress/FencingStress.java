@@ -16,8 +16,8 @@ import org.openjdk.jcstress.infra.results.JJ_Result;
 import org.openjdk.jcstress.infra.results.ZZJ_Result;
 
 /**
- * Tests issuer and guard with threads that really race, on this machine's CPU and compiler: see the page
- * "Fencing" of the manual for how to run it.
+ * Tests issuer and guard with threads that really race, on this machine's CPU and compiler. Run it with
+ * {@code java -cp benchmarks/target/benchmarks.jar org.openjdk.jcstress.Main -t FencingStress}.
  */
 public final class FencingStress
 {

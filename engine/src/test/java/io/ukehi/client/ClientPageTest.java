@@ -6,14 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ukehi.Repository;
 import io.ukehi.example.Manual;
 import io.ukehi.example.PagePrograms;
-import io.ukehi.internal.settings.SettingRows;
 import io.ukehi.kv.KvCodec;
 import io.ukehi.kv.KvTransaction;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -27,13 +25,6 @@ class ClientPageTest
         Repository.ROOT.resolve("src/site/markdown/client.md");
 
     private final String page = Manual.read(PAGE);
-
-    @Test
-    void shouldTellEverySettingAsItIsDeclared() throws IOException
-    {
-        SettingRows.check("client.md", ClientContext.ALL, Map.of(
-            ClientContext.ENDPOINTS_PROP_NAME, "required", ClientContext.EMBEDDED_DRIVER_PROP_NAME, "unset"));
-    }
 
     @Test
     void shouldNameEveryRefusalOfOffer()

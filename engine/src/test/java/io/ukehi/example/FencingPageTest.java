@@ -17,11 +17,11 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The book's page about fencing: its programs are the ones that are tested, and the file does what it says. */
+/** The book's section about fencing: its programs are the ones that are tested, and the file does what it says. */
 class FencingPageTest
 {
     private static final Path BASE = Path.of(System.getProperty("basedir", "."));
-    private static final Path PAGE = BASE.resolve("../src/site/markdown/fencing.md");
+    private static final Path PAGE = BASE.resolve("../src/site/markdown/store.md");
     private static final Path SOURCES = BASE.resolve("src/test/java/io/ukehi/example");
 
     @Test

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LedgerPageTest
 {
     private static final Path BASE = Path.of(System.getProperty("basedir", "."));
-    private static final Path PAGE = BASE.resolve("../src/site/markdown/ledger.md");
+    private static final Path PAGE = BASE.resolve("../src/site/markdown/buffers.md");
     private static final int TRANSFERS = 100_000;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Pattern PROGRESS = Pattern.compile("(\\d+) transfers have ended, member (\\d) leads");
@@ -64,8 +64,9 @@ class LedgerPageTest
     @Test
     void shouldShowPartsOfTheProgramsThatAreTested() throws IOException
     {
-        final List<String> parts = blocks("java\n(");
-        assertEquals(5, parts.size());
+        // TableLedgerTest compiles the one sample that is a whole class.
+        final List<String> parts = blocks("java\n(").stream().filter(part -> !part.startsWith("import ")).toList();
+        assertEquals(6, parts.size());
         parts.forEach(part -> assertTrue(Manual.isExcerpt(part), part));
     }
 

@@ -69,8 +69,8 @@ class LinksPageTest
         final String navigation = Manual.read(Repository.ROOT.resolve("src/site/site.xml"));
         for (final Path page : Manual.pages().keySet())
         {
-            final String name = page.getFileName().toString().replace(".md", "");
-            if (!"README".equals(name))
+            final String name = Manual.DIRECTORY.relativize(page).toString().replace('\\', '/').replace(".md", "");
+            if (!name.endsWith("README"))
             {
                 assertTrue("index".equals(name) || index.contains("](" + name + ".md)"), name);
                 assertTrue(navigation.contains("href=\"" + name + ".html\""), name);

@@ -13,10 +13,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The pages of the manual and the README, for tests that compare them with the product. */
+/** The pages of the manual and the READMEs, for tests that compare them with the product. */
 public final class Manual
 {
-    private static final Path DIRECTORY = Repository.ROOT.resolve("src/site/markdown");
+    static final Path DIRECTORY = Repository.ROOT.resolve("src/site/markdown");
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```(\\w*)\\n(.*?)^```$");
     private static final Pattern WORD = Pattern.compile("'([^']*)'|\"([^\"]*)\"|(\\S+)");
 
@@ -28,7 +28,7 @@ public final class Manual
     public static Map<Path, String> pages()
     {
         final Map<Path, String> pages = new TreeMap<>();
-        try (Stream<Path> files = Files.list(DIRECTORY))
+        try (Stream<Path> files = Files.walk(DIRECTORY))
         {
             files.filter(file -> file.toString().endsWith(".md")).forEach(file -> pages.put(file, read(file)));
         }
@@ -36,11 +36,12 @@ public final class Manual
         {
             throw new UncheckedIOException(ex);
         }
-        pages.put(Repository.ROOT.resolve("README.md"), read(Repository.ROOT.resolve("README.md")));
+        Stream.of("README.md", "src/examples/order-book/README.md").map(Repository.ROOT::resolve)
+            .forEach(file -> pages.put(file, read(file)));
         return pages;
     }
 
-    /** One page by its name, as in {@code client.md}. */
+    /** One page by its name, as in {@code client.md} or {@code internals/formats.md}. */
     public static String page(final String name)
     {
         return read(DIRECTORY.resolve(name));
@@ -103,7 +104,7 @@ public final class Manual
     public static String[] words(final String line)
     {
         final List<String> words = new ArrayList<>();
-        final Matcher word = WORD.matcher(line.replaceAll("\\s#\\s.*|\\s[<>]\\s*\\S+", ""));
+        final Matcher word = WORD.matcher(line.replaceAll("\\s#\\s.*|\\s[<>]\\s*\\S+|\\s&$", ""));
         while (word.find())
         {
             words.add(null != word.group(1) ? word.group(1) : null != word.group(2) ? word.group(2) : word.group(3));

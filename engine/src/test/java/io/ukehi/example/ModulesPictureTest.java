@@ -15,7 +15,8 @@ class ModulesPictureTest
     @Test
     void shouldDrawEveryModuleOfTheEngine() throws IOException
     {
-        final Stream<String> drawn = Pattern.compile("font-weight=\"bold\">(\\w+)<").matcher(Manual.page("modules.svg"))
+        final String picture = Manual.page("internals/modules.svg");
+        final Stream<String> drawn = Pattern.compile("font-weight=\"bold\">(\\w+)<").matcher(picture)
             .results().map(name -> name.group(1));
         try (Stream<Path> files = Files.list(Repository.ROOT.resolve("engine")))
         {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.example.orderbook.OrderBookNode;
 import com.example.orderbook.Trader;
+import io.ukehi.Repository;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -13,9 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The manual's order book: three processes, of which the leader is killed while a trader is at work. */
+/** The example's order book: three processes, of which the leader is killed while a trader is at work. */
 class OrderBookTest
 {
+    private static final Path README = Repository.ROOT.resolve("src/examples/order-book/README.md");
     private static final int ORDERS = 20_000;
     private static final Pattern BLOCK = Pattern.compile("(?s)```java\n(.*?)```");
     private static final Pattern PROGRESS = Pattern.compile("(\\d+) orders have ended, member (\\d) leads");
@@ -29,7 +31,7 @@ class OrderBookTest
     @Test
     void shouldShowPartsOfTheProgramsThatAreTested()
     {
-        final Matcher block = BLOCK.matcher(Manual.page("order-book.md"));
+        final Matcher block = BLOCK.matcher(Manual.read(README));
         int count = 0;
         while (block.find())
         {

@@ -19,11 +19,10 @@ import io.ukehi.partition.ConsistentHashRing;
 import io.ukehi.partition.GroupClients;
 import io.ukehi.partition.RingMove;
 import io.ukehi.partition.RingNode;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -35,18 +34,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The manual's page about partitioning shows parts of the program that is tested here, and values of the ring. */
+/** The manual shows parts of the program that is tested here, and values of the ring. */
 class PartitioningExampleTest
 {
-    private static final Path BASE = Path.of(System.getProperty("basedir", "."));
-    private static final Path PAGE = BASE.resolve("../src/site/markdown/partitioning.md");
-
-    private static List<List<String>> rows(final String heading) throws IOException
+    /** The rows of the protocol's table that has this header. */
+    private static List<List<String>> rows(final String header)
     {
-        final String page = Files.readString(PAGE);
-        final int from = page.indexOf("## " + heading + "\n");
-        assertTrue(from >= 0, heading);
-        final int next = page.indexOf("\n## ", from);
+        final String page = Manual.page("internals/protocol.md");
+        final int from = page.toLowerCase(Locale.ROOT).indexOf(header);
+        assertTrue(from >= 0, header);
+        final int next = page.indexOf("\n\n", from);
         final Matcher row = Pattern.compile("(?m)^\\| `([^`]+)` \\| `([^`]+)` \\| `([^`]+)` \\|$")
             .matcher(page.substring(from, next < 0 ? page.length() : next));
         final List<List<String>> rows = new ArrayList<>();
@@ -54,7 +51,7 @@ class PartitioningExampleTest
         {
             rows.add(List.of(row.group(1), row.group(2), row.group(3)));
         }
-        assertTrue(rows.size() >= 4, heading);
+        assertTrue(rows.size() >= 4, header);
         return rows;
     }
 
@@ -70,9 +67,9 @@ class PartitioningExampleTest
     }
 
     @Test
-    void shouldShowPartsOfTheProgramThatIsTested() throws IOException
+    void shouldShowPartsOfTheProgramThatIsTested()
     {
-        final Matcher part = Pattern.compile("(?s)```java\n(.*?)```").matcher(Files.readString(PAGE));
+        final Matcher part = Pattern.compile("(?s)```java\n(.*?)```").matcher(Manual.page("membership.md"));
         for (int i = 0; i < 4; i++)
         {
             assertTrue(part.find());
@@ -90,11 +87,11 @@ class PartitioningExampleTest
     }
 
     @Test
-    void shouldPlaceTheKeysOfThePage() throws IOException
+    void shouldPlaceTheKeysOfThePage()
     {
         final ConsistentHashRing ring = new ConsistentHashRing(
             List.of(new RingNode("a"), new RingNode("b"), new RingNode("c")));
-        for (final List<String> row : rows("The ring"))
+        for (final List<String> row : rows("| key | hash | node |"))
         {
             assertEquals(row.get(1), hex(hash(row.get(0), 0)), row::toString);
             assertEquals(row.get(2), ring.nodeAt(hash(row.get(0), 0)).name(), row::toString);

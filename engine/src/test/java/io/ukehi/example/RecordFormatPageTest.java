@@ -16,10 +16,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** The samples of the page about the record format, and what the page says that they yield. */
+/** The manual's samples of the record format and of a schema, and what the manual says that they yield. */
 class RecordFormatPageTest
 {
-    private static final String PAGE = Manual.page("record-format.md");
+    private static final String PAGE = Manual.page("internals/formats.md");
 
     sealed interface Command {}
     @Tag(1) record Transfer(String from, String to, long amount, @Since(1) String note) implements Command {}
@@ -39,7 +39,7 @@ class RecordFormatPageTest
     @Test
     void shouldShowTheDescriptionOfTheSample(@TempDir final Path directory) throws IOException
     {
-        final String shown = PAGE.split("```text\n")[1].split("```")[0];
+        final String shown = Manual.page("typed.md").split("```text\n")[1].split("```")[0];
         final Path file = directory.resolve("wallet.schema");
         assertThrows(AssertionError.class, () ->
         {

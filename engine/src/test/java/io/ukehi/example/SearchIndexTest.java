@@ -23,5 +23,6 @@ class SearchIndexTest
         final String index = Manual.read(directory.resolve("js/search-index.js"));
         assertTrue(index.contains("{url: \"client.html\", page: \"Client\", heading: \"Client\", text: \""), index);
         assertTrue(index.contains("{url: \"client.html#reads\", page: \"Client\", heading: \"Reads\""), index);
+        assertTrue(index.contains("{url: \"internals/decisions.html\", page: \"Decisions\""), index);
     }
 }

@@ -53,6 +53,6 @@ class TableLedgerTest
     @Tag("long")
     void shouldShowAWalkThatCompilesInTheManual(@TempDir final Path directory)
     {
-        assertEquals(1, PagePrograms.compile(Manual.page("tables.md"), directory));
+        assertEquals(1, PagePrograms.compile(Manual.page("buffers.md"), directory));
     }
 }

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The symptoms on the page are texts that the product prints, so that a reader finds them. */
+/** The symptoms on the pages for troubleshooting and recovery are texts that the product prints. */
 class TroubleshootingPageTest
 {
     private static final Pattern SYMPTOM = Pattern.compile("(?m)^\\| ([^|]*`[^|]*) \\|");
@@ -24,7 +24,8 @@ class TroubleshootingPageTest
     {
         return Repository.sources("main").stream().map(Manual::read)
             .map(source -> source.replaceAll("\"\\s*\\+\\s*\"", ""))
-            .collect(Collectors.joining("\n")) + Manual.read(Repository.ROOT.resolve("ukehi"));
+            .collect(Collectors.joining("\n")) + Manual.read(Repository.ROOT.resolve("ukehi")) +
+            Manual.read(Repository.ROOT.resolve("src/main/dist/prometheus-alerts.yml"));
     }
 
     @Test
@@ -34,7 +35,7 @@ class TroubleshootingPageTest
         final String texts = texts();
         final List<String> unknown = new ArrayList<>();
         int count = 0;
-        final Matcher symptom = SYMPTOM.matcher(Manual.page("troubleshooting.md"));
+        final Matcher symptom = SYMPTOM.matcher(Manual.page("troubleshooting.md") + Manual.page("recovery.md"));
         while (symptom.find())
         {
             final Matcher code = CODE.matcher(symptom.group(1));
@@ -51,6 +52,6 @@ class TroubleshootingPageTest
             }
         }
         assertEquals(List.of(), unknown);
-        assertTrue(count > 50, "the page has symptoms");
+        assertTrue(count > 50, "the pages have symptoms");
     }
 }

@@ -128,11 +128,12 @@ class MonitoringFilesTest
         Stream.concat(alerts().stream(), panels().stream()).forEach(one -> check(one, metrics, problems));
         assertEquals(List.of(), problems);
 
+        // The reference is generated from the sources, so it would miss a metric with a computed name.
         final Set<String> served = names("# TYPE (\\w+)", metrics);
         // They have no value before a snapshot moves or a message is dropped or refused.
         served.addAll(
             List.of("ukehi_snapshot_progress_ratio", "ukehi_messages_dropped_total", "ukehi_messages_refused_total"));
-        assertEquals(served, names("`(ukehi_\\w+)`", Manual.section(Manual.page("monitoring.md"), "Metrics")));
+        assertEquals(served, names("(?m)^\\| `(ukehi_\\w+)`", Manual.page("reference/metrics.md")));
     }
 
     private static Set<String> names(final String pattern, final String text)

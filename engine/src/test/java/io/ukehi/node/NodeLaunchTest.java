@@ -127,8 +127,8 @@ class NodeLaunchTest
         {
             final NodeContext second = context(1, ports[2], ports[3]).aeronDirectoryName(null);
             final StorageException ex = assertThrows(StorageException.class, () -> UkehiNode.launch(second));
-            assertEquals("data directory " + directory.resolve("data") + " is in use by another node",
-                ex.getMessage());
+            assertEquals("data directory " + directory.resolve("data") + " is in use by another node: stop that " +
+                "node, or give each member its own ukehi.data.dir", ex.getMessage());
             assertTrue(commits(node), "the first goes on");
         }
         assertStarts(context(1, ports[2], ports[3]));
@@ -137,12 +137,15 @@ class NodeLaunchTest
     @Test
     void shouldSayWhoseTheDataDirectoryIs() throws Exception
     {
+        final String remedy = ". Correct ukehi.data.dir, or the id that differs in the settings";
         assertStarts(context(1, ports[0], ports[1]));
         assertEquals(
-            "the data directory belongs to member 1 of group 0 of cluster 1, not to member 2 of group 0 of cluster 1",
+            "the data directory belongs to member 1 of group 0 of cluster 1, not to member 2 of group 0 of cluster 1" +
+            remedy,
             failure(StorageException.class, context(2, ports[0], ports[1])));
         assertEquals(
-            "the data directory belongs to member 1 of group 0 of cluster 1, not to member 1 of group 3 of cluster 9",
+            "the data directory belongs to member 1 of group 0 of cluster 1, not to member 1 of group 3 of cluster 9" +
+            remedy,
             failure(StorageException.class, context(1, ports[0], ports[1]).clusterId(9).groupId(3)));
         assertStarts(context(1, ports[0], ports[1]));
     }
@@ -179,7 +182,8 @@ class NodeLaunchTest
     @Test
     void shouldSayThatNoMediaDriverRuns() throws Exception
     {
-        assertEquals("no media driver runs in " + directory.resolve("driver"),
+        assertEquals("no media driver runs in " + directory.resolve("driver") +
+            ". Start the external driver first, or set ukehi.driver.mode=EMBEDDED",
             failure(LaunchException.class, context(1, ports[0], ports[1]).driverMode(DriverMode.EXTERNAL)));
     }
 

@@ -22,7 +22,20 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** The promises of the archive, as {@link Archives} checks them. They read the files' bytes themselves. */
+/**
+ * The promises of the archive, as {@link Archives} checks them. They read the files' bytes themselves.
+ * <p>
+ * The rules are:
+ * <ul>
+ *   <li>A file is complete when it gets its name, and has only committed entries.</li>
+ *   <li>The archive has no gap, unless the backlog or the disk is small, or a member was away.</li>
+ *   <li>A gap is reported, and a snapshot follows it.</li>
+ *   <li>The log for the archive stays within its limit and fills no disk, unless a member was away.</li>
+ *   <li>A healthy archive is at most ten seconds behind, also when a member is lost.</li>
+ *   <li>A cluster changes no file of another one.</li>
+ *   <li>Retention keeps what the oldest promised time needs, and removes what exceeds the length.</li>
+ * </ul>
+ */
 final class ArchiveRules implements SimArchive.Witness
 {
     private static final long MAX_LAG_NS = TimeUnit.SECONDS.toNanos(10);

@@ -7,7 +7,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** The network between clients and members: who listens where, and how the {@link Pipe}s between them behave. */
+/**
+ * The network between clients and members: who listens where, and how the {@link Pipe}s between them behave.
+ * <p>
+ * A connection keeps messages in order, can fill up or break, and leads to whichever process currently has the
+ * destination address.
+ */
 final class ClientNetwork
 {
     /** A sender believes for so long that a receiver is there which it no longer hears. */

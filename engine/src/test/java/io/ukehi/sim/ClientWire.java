@@ -29,6 +29,10 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 /**
  * Watches the messages of one client, to learn which call has which number in which session. It may also rewrite them
  * as a released version sends them, and lower the credit of subscriptions, so that members send messages in parts.
+ * <p>
+ * The imitated versions are 1, 3 and 5 of the protocol. Like those clients, the imitation closes its session after an
+ * unknown outcome. It makes an exception while it competes for a lock: closing the session frees the lock, which is how
+ * those clients break the rule that a lock has only one holder.
  */
 final class ClientWire
 {

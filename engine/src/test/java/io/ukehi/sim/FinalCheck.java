@@ -38,6 +38,12 @@ import java.util.stream.IntStream;
  * <p>
  * After each step all members must have the state with which the simulation has ended. The simulation has held that
  * state against the acknowledged results, so each step keeps these too.
+ * <p>
+ * If a session expires meanwhile, the check compares the state just before that, and goes on with the new one.
+ * <p>
+ * These runs end without this check: those of a user's state machine, which may have no snapshots; those that end on
+ * purpose with more damage than a cluster can survive, or with an unchecked snapshot; and {@link MixUps} and
+ * {@link Restores}, which leave several histories.
  */
 final class FinalCheck extends SteppedCluster<FinalCheck.Member>
 {

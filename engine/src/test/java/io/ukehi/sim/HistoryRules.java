@@ -21,7 +21,21 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** What an operator expects of an archive with several histories, as {@link Histories} checks it. */
+/**
+ * What an operator expects of an archive with several histories, as {@link Histories} checks it.
+ * <p>
+ * The rules are:
+ * <ul>
+ *   <li>A restore has the commands up to the operator's time, and no later one. Clocks that are behind from one outage
+ *   to the next are not simulated.</li>
+ *   <li>A time is refused only if the clocks were wrong then, or two lines differ. After clocks went back during an
+ *   outage, a time in a later outage may be refused too.</li>
+ *   <li>A replay has each command of its line, and none that was undone.</li>
+ *   <li>A rehearsal and a copy write nothing, and production reports no problem.</li>
+ *   <li>A unique id is given out once.</li>
+ *   <li>Retention removes nothing on the word of a clock.</li>
+ * </ul>
+ */
 final class HistoryRules implements SimArchive.Witness
 {
     private static final int QUESTIONS = 12;

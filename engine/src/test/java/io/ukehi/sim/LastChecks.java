@@ -6,7 +6,14 @@ import io.ukehi.internal.raft.Configuration;
 import io.ukehi.statemachine.StateMachine;
 import java.util.function.BooleanSupplier;
 
-/** What has to be so at the end, when all faults are over. */
+/**
+ * What has to be so at the end, when all faults are over.
+ * <p>
+ * The cluster must elect a leader and finish every command. Each user must get its next commands committed and its
+ * reads answered, even after an idle period, and must receive its remaining messages. Once a user has received a reply
+ * in this phase, none of its later commands may end as unknown, unless the state machine closes the session. A run
+ * skips these last calls if its seed allows very few fencing tokens per term.
+ */
 final class LastChecks
 {
     private static final int CHECK_STEPS = 200_000;

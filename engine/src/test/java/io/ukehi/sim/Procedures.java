@@ -16,6 +16,19 @@ import org.agrona.concurrent.UnsafeBuffer;
  * {@link ProcedureOperator operator} then carries out the manual's procedures in a random order, under load and
  * {@link Weather faults}. After each one, all members must have one state with every acknowledged result. The
  * {@link FinalCheck} ends the run.
+ * <p>
+ * The operator meets a bug, releases a build that cannot repeat the past, raises the version, changes the past, and
+ * changes the members. A procedure or a fault counts as used only if it has happened. The rules are:
+ * <ul>
+ *   <li>After each procedure all members have one state. It has each acknowledged result, each command once, and none
+ *   that has failed.</li>
+ *   <li>A member with the right build runs. It may need a replacement only if it has replayed other commands than the
+ *   majority while the past was changed, or has lost its snapshot since. With a full disk it may stop once at a failed
+ *   command.</li>
+ *   <li>A member votes only when it has applied the log with the recorded state.</li>
+ *   <li>A member that comes closer after a snapshot needs no second one, unless disks are tight or a fault
+ *   intervenes.</li>
+ * </ul>
  */
 final class Procedures extends SteppedCluster<ProcedureMember>
 {

@@ -6,7 +6,27 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** The promises of the default policy for snapshots, as {@link Reboots} checks them. */
+/**
+ * The promises of the default policy for snapshots, as {@link Reboots} checks them.
+ * <p>
+ * Each rule is followed by its exceptions:
+ * <ul>
+ *   <li>Each disk stays within a bound that follows from the state's size. Nothing stays of a transfer that was
+ *   cut.</li>
+ *   <li>Snapshots of a state that does not grow write no more than the log. Exceptions: the first one, or the first two
+ *   without a digest. On a small disk they may write twice as much.</li>
+ *   <li>The member catches up while the load goes on.</li>
+ *   <li>It gets the log if that is shorter than a snapshot. Exceptions: a new leader, or a small disk.</li>
+ *   <li>It begins no snapshot while it is behind. Exceptions: its log has grown too long, or its disk is small.</li>
+ *   <li>Members write in turn while all are there. Exceptions: short snapshots, small disks, too little time for all
+ *   turns, and machines that pause and lack a digest.</li>
+ *   <li>A snapshot waits for a voter that is away. Exceptions: those of the turns, a member without a digest, and a log
+ *   that has grown too long.</li>
+ *   <li>Members without a digest take snapshots at common indexes. Exception: small disks. After a return, long
+ *   commands may delay the next common index beyond the run.</li>
+ *   <li>A small disk, of five times the state and 24 segments, refuses no command.</li>
+ * </ul>
+ */
 final class RebootRules
 {
     /** Spare segments, a prepared one, those that are used in part, the manifests and the small files. */

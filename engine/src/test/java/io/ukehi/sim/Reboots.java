@@ -8,6 +8,10 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * A small simulation of a cluster with a large state, long commands, slow disks and a node's default policy for
  * snapshots. Under a steady load a member reboots or joins, and must catch up. {@link RebootRules} judges each step.
+ * <p>
+ * It has 3 or 5 members, and a state of up to 20 segments. The state machine may lack a digest, or pause during a
+ * snapshot. The leader may change during the transfer. About a fifth of the {@link World}s use the default policy too,
+ * with smaller lengths, so their rules also cover it.
  */
 final class Reboots extends SteppedCluster<RebootMember>
 {

@@ -6,8 +6,8 @@ import org.agrona.MutableDirectBuffer;
 
 /**
  * Supplies your own state machine to the simulator, with the commands and queries that simulated clients send to it.
- * Pass an implementation to {@link Simulate#check}; the manual's page about the simulator explains how. The simulator
- * never calls it from two threads at once.
+ * Pass an implementation to {@link Simulate#check}; the manual's page on testing a state machine explains how. The
+ * simulator never calls it from two threads at once.
  */
 public interface SimApplication
 {

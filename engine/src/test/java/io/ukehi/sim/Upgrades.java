@@ -8,6 +8,31 @@ import java.util.function.BooleanSupplier;
  * A small simulation of one to five members that run different builds of a {@link Ledger}, under faults of network and
  * power. {@link UpgradeRules} and the {@link Chronicle} judge each step. At the end the faults stop, and an operator
  * who follows the messages must get all members to run with the recorded state.
+ * <p>
+ * The builds differ in their state, their replies, the commands and timers at which they throw, or their digest, which
+ * may be slow or missing. The rules are:
+ * <ul>
+ *   <li>The log records only the states and failures of a majority. Each result continues the one before, and contains
+ *   no failed call.</li>
+ *   <li>A member stops only if its log contradicts it, or if a call cannot fail alone. Its message names the right
+ *   entries and tables.</li>
+ *   <li>A member that differs from a result in its log does not become ready, and answers no query.</li>
+ *   <li>A snapshot has a state that a committed result contains.</li>
+ *   <li>A caller hears of a failure only when its record is committed. No member that has the record makes the call
+ *   again.</li>
+ *   <li>At the end all members run with the recorded state, and the idle log stops growing.</li>
+ * </ul>
+ * These rules allow three things that checks do not prevent:
+ * <ul>
+ *   <li>Another build may change the effect of the entries after the last recorded result.</li>
+ *   <li>A wrong member may answer with wrong results until the next check. That includes a leader's replies to
+ *   commands.</li>
+ *   <li>A requested snapshot is finished unchecked if no result comes within five election timeouts. The run then ends
+ *   early.</li>
+ * </ul>
+ * A full disk or a very long log also lets a snapshot finish unchecked, but this simulation has neither. It takes no
+ * snapshots if one of the builds lacks a digest, and the operator accepts a difference only in a healthy cluster
+ * without snapshots.
  */
 final class Upgrades extends SteppedCluster<UpgradeMember>
 {

@@ -11,6 +11,9 @@ import java.util.List;
 /**
  * A simulated cluster with its clients and faults. The seed determines every event exactly. After every event the rules
  * are checked. At the end all faults stop, the cluster must work again, and the clients' history is checked.
+ * <p>
+ * Each start of a node also chooses a write mode. In a mapped log, a crash may leave any part of a write, even of a
+ * sector.
  */
 public final class World
 {

@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * <b>The guard decides the order of tokens; it does not stop a writer.</b> A thread that was accepted and then paused
  * may write after a thread that was accepted later. So check and write in the same step, under the resource's only
  * thread, lock or transaction. {@link FileFencingGuard} is a guard that survives its process. For several processes,
- * use a column of the protected table (see the page "Fencing" of the manual).
+ * use a column of the protected table (see "Fencing tokens" in the manual).
  * <p>
  * The guard is lock-free: any thread may call any method, and no method blocks or allocates. Tokens are accepted in
  * ascending order. A call repeats its attempt only if another one has raised the highest token meanwhile.

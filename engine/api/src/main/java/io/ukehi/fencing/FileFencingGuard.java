@@ -41,6 +41,8 @@ import java.util.zip.CRC32C;
  * thread at a time may use the guard, namely the one that writes to the resource. A call from a second thread meanwhile
  * fails. The file is locked while it is open, so that two processes never guard with one file. The guard allocates
  * nothing after it is opened.
+ * <p>
+ * Do not open the guard's file by other means in the same process, because closing it again would release the lock.
  */
 public final class FileFencingGuard implements AutoCloseable
 {

@@ -1,8 +1,7 @@
 package io.ukehi.log;
 
 /**
- * What recovery or a tool may find at a place in a log's files. The manual's page wal-format.md lists the same cases in
- * a table. The kind alone decides what a starting node does.
+ * What recovery or a tool may find at a place in a log's files. The kind alone decides what a starting node does.
  */
 public enum RecoveryCase
 {

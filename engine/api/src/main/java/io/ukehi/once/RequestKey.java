@@ -12,6 +12,24 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  * Names a request, so that the cluster applies it once however often and by whichever process it is sent. A key has 1
  * to {@value #MAX_LENGTH} bytes, such as those of an HTTP header {@code Idempotency-Key}. If customers choose the keys,
  * put the customer's id before each key, so that no customer gets another's reply. Immutable.
+ * <p>
+ * <b>Retention.</b> The cluster keeps a key for {@code ukehi.keys.retention}, by the leader's clock. The time between
+ * one leader's last entry and the next leader's first does not count. So no key expires because all members were down,
+ * or because a clock leaps at the restart. A new retention also applies to the keys that are there already. A client
+ * stops sending a command with a key when its session ends, or when the command has timed out and no reply has come for
+ * a session timeout.
+ * <p>
+ * <b>Owners.</b> With security, keys belong to the name in the client's certificate, so one client can neither read nor
+ * bar another's, even with the role {@code admin}. The clients of {@code node.client()} on all members share one name.
+ * A client without a certificate shares its keys with all clients, so keys are private only once the members refuse
+ * such clients. With several groups, each group has its own keys, and its own names of senders.
+ * <p>
+ * <b>Cost.</b> A key costs its own bytes in each command, and on every member a hash, a lookup in a large table, a copy
+ * of the reply, and larger snapshots. Log subscribers get only the first command of a key.
+ * <p>
+ * <b>A new cluster</b> takes its first keys only after all its members have run at the same time, because they must
+ * agree on the memory for keys. A new state machine version waits for that moment too, so an earlier key could keep the
+ * refusal of a command that needs that version.
  */
 public final class RequestKey
 {

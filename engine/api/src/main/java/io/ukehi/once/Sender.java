@@ -2,7 +2,13 @@ package io.ukehi.once;
 
 import java.util.List;
 
-/** What a client knows about the name that it holds. Any thread may call these methods. */
+/**
+ * What a client knows about the name that it holds. Any thread may call these methods.
+ * <p>
+ * The session of the name's earlier holder stays until it is closed or expires, so this client may wait up to a session
+ * timeout for that holder's locks. A command's number takes no bytes if it follows the one before, and 8 bytes after a
+ * gap.
+ */
 public interface Sender
 {
     /** Greatest length of a name in characters. */
@@ -33,6 +39,10 @@ public interface Sender
      * holder has received and handled, and may include others. The cluster keeps them until this client's first
      * command, so handle them before you send that. They also include the reply to a command whose outcome was
      * reported as unknown, unless that holder has gone on with the same client for a second or more.
+     * <p>
+     * A reply counts as handled when the listener or the future's callbacks have returned, or when the program calls
+     * the client again after {@code request}. A program that only hands replies on calls
+     * {@code UkehiClient.keepRepliesFrom}, and so decides itself when they are handled.
      */
     List<NumberedReply> newestReplies();
 

@@ -17,7 +17,14 @@ public sealed interface Settlement
     {
     }
 
-    /** No command with the key was applied. The key is now barred, so the cluster refuses a copy that is in flight. */
+    /**
+     * No command with the key was applied, or that command has failed. The key is now barred, so the cluster refuses a
+     * copy that is in flight.
+     * <p>
+     * This is true of the state that the cluster has. A {@code recover-quorum} without {@code --alone} or
+     * {@code --voters} leaves no trace in the log, so a command that it has lost counts as never applied, although a
+     * client may have seen its reply.
+     */
     record NeverApplied() implements Settlement
     {
     }
@@ -25,6 +32,12 @@ public sealed interface Settlement
     /**
      * The cluster cannot tell. The key was first sent before the oldest key that the cluster still has, or before a
      * restore or a take-over that may have lost its command. The key is now barred too.
+     * <p>
+     * The cluster compares the caller's time of the first attempt with its own time, and allows for clocks that differ
+     * by 30 s, or by a quarter of the retention if that is less. If cluster time is further behind the caller's clock,
+     * and the request to settle is also delayed by more than that, a forgotten key can be reported as
+     * {@link NeverApplied}. For one retention after a restore, a caller that gives no time gets {@code Forgotten} for
+     * every key that the cluster does not have.
      */
     record Forgotten() implements Settlement
     {

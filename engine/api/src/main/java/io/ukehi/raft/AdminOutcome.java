@@ -24,16 +24,26 @@ public enum AdminOutcome
     /** The member does not support the request. */
     UNSUPPORTED,
 
-    /** Another change of the members may be in progress. */
+    /** Another change of the members may be in progress, or the leader is not ready. Try again. */
     IN_PROGRESS,
 
-    /** Too few of the new voters answer, or too many may have lost entries. The voters have not changed. */
+    /**
+     * Too few of the future voters have answered the leader within an election timeout, or too many may have lost
+     * entries. The voters have not changed. First remove or replace the silent or doubtful voters, one by one.
+     */
     WOULD_LOSE_QUORUM,
 
-    /** The new voter stays a learner: it was silent, did not catch up and pass a check, or has too old a build. */
+    /**
+     * The new voter stays a learner. It was silent for 5 election timeouts, made no progress for 200 (5,000 while it
+     * loads a snapshot or applies the log), or lacks the state machine version in force. Read its log, since it stops
+     * if its state differs, and try again.
+     */
     NOT_CAUGHT_UP,
 
-    /** The request is invalid. */
+    /**
+     * The request is invalid. For example, an address is malformed or belongs to another member, or the change would
+     * leave eight voters or none.
+     */
     INVALID,
 
     /** The member stopped before the result was known. */

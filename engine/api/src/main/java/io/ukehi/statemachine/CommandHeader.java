@@ -24,8 +24,8 @@ public interface CommandHeader
      * machine must use no other clock.
      * <p>
      * Cluster time advances with elapsed time rather than with a wall clock, even when the leader changes, so it is
-     * suitable for leases. It is close to the time of day. It may jump forward to the wall clock of a new leader after
-     * all members were down.
+     * suitable for leases. It is close to the time of day. After all members were down, it may jump forward to the
+     * median of their wall clocks.
      */
     long clusterTimeNs();
 

@@ -79,6 +79,11 @@ public interface Services
      * The number of pending timers at which {@link #schedule} refuses a new one. The members agree on it from their
      * settings {@code ukehi.timer.limit}, so it may change between two entries. If the limit is lowered, the timers
      * that exceed it stay pending.
+     * <p>
+     * By default a member computes its capacity from its heap, at 200 bytes a timer: about 550,000 timers with
+     * {@code -Xmx512m}. The limit begins as the lowest capacity of all members, once a leader has heard from each of
+     * them. It rises when all members can hold more, and falls when no member can hold that many. A member whose
+     * capacity is below the limit reports that.
      *
      * @return 1 or more; {@link #MAX_TIMERS} until the members have agreed.
      */
@@ -96,9 +101,9 @@ public interface Services
 
     /**
      * Ends a client's session. No further command of the session is applied, and {@link StateMachine#onSessionClosed}
-     * follows at the end of the current entry. The client still gets the replies and messages up to then. The outcome
-     * of its other commands is unknown. The client opens a new session when it offers another command, so remember whom
-     * you have shut out.
+     * follows at the end of the current entry. The client still gets the replies and messages up to then, for at most
+     * {@code ukehi.session.timeout}. The outcome of its other commands is unknown. The client opens a new session when
+     * it offers another command, so remember whom you have shut out.
      *
      * @return false if there is no such session, or it is closed already.
      */

@@ -14,6 +14,9 @@ import org.agrona.DirectBuffer;
  * stops the node, unless it comes from {@link #onQuery} or the state machine can {@linkplain #undoCallback undo} it.
  * <p>
  * To wrap another state machine, extend {@link ForwardingStateMachine}.
+ * <p>
+ * A callback that takes longer than {@code ukehi.election.timeout.min} can cost the leader its leadership. Each member
+ * then reports where the code has spent the time.
  */
 public interface StateMachine
 {
@@ -100,6 +103,8 @@ public interface StateMachine
      * While a cluster is upgraded, old and new programs work together. So the cluster uses the highest version that all
      * members know: the leader raises it through the log as soon as all members are running, unless an operator holds
      * it, and never lowers it. A program that does not know the cluster's version can no longer start.
+     * <p>
+     * A new cluster begins at the highest version that its running founders all know.
      *
      * @return 0 or more.
      */
@@ -173,6 +178,16 @@ public interface StateMachine
      * this replica would change. Called on any replica, between two commands. If it throws, only this query fails: its
      * caller gets the exception's class and message, and the error handler gets a {@link QueryFailedException}.
      * The test kit expects equal answers from equal states, so sort what a hash map lists.
+     * <p>
+     * An error such as {@link StackOverflowError}, a reply that is too long, and a use of the {@link Services} also
+     * fail only the query. The caller's text is truncated to 512 bytes. The node reports the first ten failures at once
+     * and then one every 10 s, and {@code ukehi_errors_total} counts them all. A JVM with
+     * {@code -XX:+ExitOnOutOfMemoryError}, which the {@code ukehi} script sets, still exits if a query exhausts its
+     * heap. If this method has changed the state before it threw, the member keeps running, and only a check of the
+     * {@linkplain #stateDigest() digest} can notice that.
+     * <p>
+     * The node may call this method more than once for one query of a slow client, because it does not queue the
+     * answer.
      *
      * @param index  the index of the last entry that the state contains.
      * @param buffer the buffer that contains the query. It is read-only, and valid only during the call.
@@ -276,6 +291,10 @@ public interface StateMachine
      * full speed, and commands and timers wait as long as the answer stays false. While it waits between the timers of
      * one entry, queries wait or are rejected, and {@link #doBackgroundWork} and {@link #onStop} see a part of that
      * entry.
+     * <p>
+     * A leader hands over after it has skipped eight snapshots, or at once if it is short of space. By default it
+     * counts at most one for 64 MiB of log or 10,000 entries. If no other member can lead, it takes every sixteenth
+     * snapshot.
      */
     default boolean isAppliedDuringSnapshot()
     {
@@ -300,6 +319,28 @@ public interface StateMachine
      * Members compare it about once a second, and the log records it, so that each replay is compared too. It must
      * therefore be the same in every JVM, and in every build for the same state machine version. If it takes longer
      * than a millisecond, the members ask less often.
+     * <p>
+     * A build that returns 0 cannot load a snapshot that has a digest, and stops. So if you add a digest, return 0
+     * until a new state machine version is in force, or a member cannot go back to the earlier build.
+     * <p>
+     * The members compare their digests at a <b>check</b>, and a later entry, the <b>result</b>, records those of a
+     * majority. Without a digest, a result records only that a majority has applied the entries, so that none of them
+     * can fail or be skipped later. Checks have these limits:
+     * <ul>
+     * <li>The newest entries are unprotected until the next result. A check follows 100 ms after the last command by
+     * default, and a clean stop waits for one, for up to an election timeout.</li>
+     * <li>Checks miss a difference that later commands have removed by then. If a snapshot falls between these
+     * commands, the earlier build may stop on it. Then replace the member.</li>
+     * <li>Between two checks, the leader pauses for at least 1,000 times as long as a digest takes. If a digest takes
+     * over 100 microseconds, a replay leaves out the checks before the newest result, and the message about a
+     * difference names a longer range.</li>
+     * <li>A member finishes a snapshot only after a result has confirmed its state. If none comes for five election
+     * timeouts, it finishes the snapshot unverified in these cases: somebody has asked for it, it replaces a damaged
+     * one, the disk is full, or the log has meanwhile grown by more than 1 GiB plus the state, or than
+     * {@code ukehi.snapshot.log.max}.</li>
+     * <li>If only their replies differ, members report that and go on. But near the limits of kept replies or of
+     * request keys, the length of a reply decides which commands are applied, and so changes the state.</li>
+     * </ul>
      */
     default long stateDigest()
     {
@@ -310,6 +351,9 @@ public interface StateMachine
      * Gives the digest of each table, so that the message about a difference can name the table. If a state machine
      * gives any, the node also asks for {@link #stateDigest()} after each entry, to name the command. So both must take
      * constant time. A {@code TableMachine} implements this method.
+     * <p>
+     * Tables whose numbers are equal modulo 32 are named together. The command is named only if running members can
+     * still compare it, which they can for the last 131,072 entries.
      */
     default void tableDigests(final TableDigests digests)
     {

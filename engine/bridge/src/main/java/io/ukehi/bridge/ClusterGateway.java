@@ -14,6 +14,23 @@ import org.agrona.concurrent.AgentTerminationException;
  * <p>
  * The sessions are part of the cluster's state. A restarted gateway takes them over, or another one with the same
  * {@code clusterMembers} does. Clients then hear of a new leader, and messages in flight are lost, as in Aeron Cluster.
+ * A client's {@code leadershipTermId} is an index of the log, so it differs from the service's term and from that of
+ * other clients.
+ * <p>
+ * <b>Slow clients.</b> The gateway buffers their messages, and the leader applies no further entry while the gateway is
+ * half of {@code ukehi.push.retention} behind. So a gateway that stops reading delays all clients for up to 5 s. The
+ * gateway closes a client's session when the client is 32 MiB behind and reads less than 1 MiB in 2 s, or has read
+ * nothing for the session timeout.
+ * <p>
+ * <b>A planned change of the leader.</b> At {@code ukehi transfer} and at a clean stop, the leader first sends the
+ * gateway all answers. If that takes more than half of the longest election timeout, or if the service's messages to
+ * itself are pending, the change counts as a failure, as {@code ukehi stepdown} does.
+ * <p>
+ * <b>A failure of the leader.</b> The gateway passes on a client's waiting messages until it finds a pause in them, or
+ * for about 250 ms, and their answers come before {@code onNewLeader}. It drops the client's later messages until the
+ * client has read that event. So a message that was sent before the event has reached the service already, or never
+ * will. If the leader is killed just after another member has restarted, clients wait longer: the members accept a
+ * restarted member only after its old process has been silent for 2.5 s, because that process might still run.
  * <p>
  * A gateway has one thread. It starts its own media driver, unless one runs in a directory that the context or
  * {@code aeron.dir} names, or its clients come by IPC.
@@ -31,6 +48,7 @@ public final class ClusterGateway implements AutoCloseable
         /**
          * They learn nothing, and no message is lost in either direction. The service must send its messages on all
          * members: what it sends only as leader is lost in silence.
+         * If the gateway is more than {@code ukehi.push.retention} behind at the change, it closes its sessions.
          */
         HIDDEN
     }

@@ -45,7 +45,8 @@ final class OwnMessages
         last.putBytes(STAMP_LENGTH, buffer, offset, length);
         if (!ring.append(last, 0, STAMP_LENGTH + length))
         {
-            throw new OutOfMemoryError("the service has sent itself 1 GiB of messages that it has not handled yet");
+            throw new OutOfMemoryError("the service has sent itself 1 GiB of messages that it has not handled yet: " +
+                "limit how many it has pending");
         }
         count++;
         totalLength += length;

@@ -38,6 +38,20 @@ import org.agrona.DirectBuffer;
  * setting asks for one. Members take snapshots at different entries, so {@code onTakeSnapshot} must neither change the
  * state nor send.
  * <p>
+ * <b>These things differ from Aeron Cluster:</b>
+ * <ul>
+ *   <li>A member that replaces its service to load the leader's snapshot sends nothing while it waits for the new
+ *   instance's {@code onStart}.</li>
+ *   <li>At the limit of timers the error handler gets a warning, and further timers may exhaust the heap. The bridge
+ *   does not refuse the timer, because the service would retry for ever, and its timers may differ between members.
+ *   With {@link #decideOnEveryMember()}, {@code scheduleTimer} throws instead, on every member alike.</li>
+ *   <li>The service's messages to itself wait on the heap. The members stop when it is full, or at 1 GiB of them.</li>
+ *   <li>While a member writes or loads a snapshot of more than 16 MiB, the bridge keeps it in a temporary file in the
+ *   data directory. That file has no name, so only {@code df} shows it.</li>
+ *   <li>{@code Header.context()} is null, and {@code onNewLeadershipTermEvent} gets -1 as {@code leaderMemberId}. The
+ *   context's {@code threadFactory} and {@code idleStrategySupplier} have no effect on the node's thread.</li>
+ * </ul>
+ * <p>
  * A state machine that wraps the bridge must pass on the node's own {@link Services}. With other services, the bridge
  * {@link Services#report reports} at each start what it has to do without.
  */
@@ -147,6 +161,14 @@ public final class ServiceBridge implements StateMachine
     /**
      * Lets sessions outlive an import and a restart of all members. The service then gets no {@code onSessionOpen} for
      * the sessions of a snapshot, so it must find them in {@code onStart}, by {@code Cluster.clientSessions()}.
+     * A running client keeps its session if a gateway is up within its {@code newLeaderTimeoutNs}, and within 20 s
+     * after the first election. It gets {@code onNewLeader}, and what it has sent meanwhile may be lost.
+     * <p>
+     * By default the sessions end even if the gateway and its clients have stayed up, because services keep logins and
+     * subscriptions outside their snapshots. A client whose session seemed to go on would wait in silence, and a new
+     * {@code onSessionOpen} would not make it repeat its login. The bridge assumes a restart of all members if the new
+     * leader has followed no other leader since its start. A gateway that starts within a minute tells running clients
+     * that they are closed.
      */
     public ServiceBridge keepSessions()
     {
@@ -249,7 +271,13 @@ public final class ServiceBridge implements StateMachine
         sessions.afterEvents();
     }
 
-    /** Only the service misses the event. The bridge's own sessions, timer and term follow the log as always. */
+    /**
+     * Only the service misses the event. The bridge's own sessions, timer and term follow the log as always.
+     * <p>
+     * A leader's decision cannot be skipped. Decisions carry the service's timers, its messages to itself, the closings
+     * that it asks for, and those after a restart of all members or the loss of a gateway. With
+     * {@code decideOnEveryMember()}, the service's pending messages to itself are one call, so it misses them all.
+     */
     @Override
     public void onSkipped(final CommandHeader header, final Callback callback, final long id)
     {

@@ -42,7 +42,8 @@ final class ServiceTimers implements Outgoing.Target
     {
         if (!state.isDecided && state.ownMessages.isFull())
         {
-            throw new ClusterException("the service has sent itself 256 MiB of messages that it has not handled yet");
+            throw new ClusterException("the service has sent itself 256 MiB of messages that it has not handled " +
+                "yet: limit how many it has pending");
         }
         state.addOwnMessage(buffer, offset, length);
         if (1 == state.ownMessages.count())

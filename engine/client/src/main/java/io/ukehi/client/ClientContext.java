@@ -58,7 +58,10 @@ public final class ClientContext
         ClientAccess.set(new PackageAccess());
     }
 
-    /** Each constant of a setting adds itself to this list. */
+    /**
+     * Each constant of a setting adds itself to this list. The manual's reference shows the first paragraph of each
+     * setter's Javadoc, so rare cases belong in later paragraphs.
+     */
     static final SettingList ALL = new SettingList();
     private static final Set<String> REPORTED_PROPERTIES = ConcurrentHashMap.newKeySet();
 
@@ -66,9 +69,9 @@ public final class ClientContext
     static final Setting<String> ENDPOINTS = ALL.text(ENDPOINTS_PROP_NAME, "");
 
     /**
-     * Sets the client ports of the members: {@code 1=host:port,2=host:port}. Instead of an address, write {@code ipc}
-     * for a member on this machine, or {@code aeron:...} for a channel with its own settings. The members' own
-     * list, with {@code 1=host:peerPort:clientPort}, works too.
+     * Where the client reaches the members, separated by commas: {@code ID=HOST:CLIENTPORT}, {@code ID=ipc} for a
+     * member on this machine, or {@code ID=aeron:...} for an Aeron channel with its own settings. The members' own
+     * list, with {@code ID=HOST:PEERPORT:CLIENTPORT}, works too.
      */
     public ClientContext endpoints(final String value)
     {
@@ -85,7 +88,7 @@ public final class ClientContext
     static final Setting<Long> CLUSTER_ID = ALL.number(
         CLUSTER_ID_PROP_NAME, CLUSTER_ID_DEFAULT, Long.MIN_VALUE, Long.MAX_VALUE);
 
-    /** Sets the id of the cluster. */
+    /** The id of the cluster. It must equal the members' {@code ukehi.cluster.id}. */
     public ClientContext clusterId(final long value)
     {
         return set(CLUSTER_ID, value);
@@ -100,10 +103,10 @@ public final class ClientContext
     static final Setting<String> CLUSTER_IDENTITY = ALL.text(CLUSTER_IDENTITY_PROP_NAME, null);
 
     /**
-     * Restricts the client to one cluster. The value is the cluster's identity as {@code ukehi status} prints it, or
-     * the identities of all groups, separated by commas. The client then ignores members of other clusters, waits for
-     * no silent member, and does not follow a restored cluster. If it is not set, the client takes the cluster to which
-     * its endpoints lead.
+     * Restricts the client to one cluster. The value is the cluster's identity, the 16 hexadecimal digits that
+     * {@code ukehi status} prints, or the identities of all groups, separated by commas. The client then ignores
+     * members of other clusters, waits for no silent member, and does not follow a restored cluster. If it is not set,
+     * the client takes the cluster to which its endpoints lead.
      */
     public ClientContext clusterIdentity(final String value)
     {
@@ -119,7 +122,7 @@ public final class ClientContext
     public static final long GROUP_ID_DEFAULT = 0;
     static final Setting<Long> GROUP_ID = ALL.number(GROUP_ID_PROP_NAME, GROUP_ID_DEFAULT, 0, Integer.MAX_VALUE);
 
-    /** Sets the id of the Raft group that the client uses. */
+    /** The id of the Raft group that the client uses. */
     public ClientContext groupId(final int value)
     {
         return set(GROUP_ID, value);
@@ -135,7 +138,8 @@ public final class ClientContext
     static final Setting<Long> GROUPS = ALL.number(GROUPS_PROP_NAME, GROUPS_DEFAULT, 1, GroupStreams.MAX_GROUPS);
 
     /**
-     * Sets the number of groups in each member, which is the members' {@code ukehi.groups}. A client uses one of them.
+     * The number of groups in each member, which is the members' {@code ukehi.groups}. A client uses one of them.
+     * {@code GroupClients} learns the number from the cluster.
      */
     public ClientContext groups(final int value)
     {
@@ -151,8 +155,11 @@ public final class ClientContext
     static final Setting<String> AERON_DIR = ALL.directory(AERON_DIR_PROP_NAME, null);
 
     /**
-     * Sets the directory of the media driver. With an {@code ipc} endpoint it is the directory of that member's driver,
-     * which the client finds by itself if the member runs as the same user and has no {@code ukehi.aeron.dir}.
+     * The directory of the media driver. With an {@code ipc} endpoint it is the directory of that member's driver,
+     * which the client finds by itself if the member runs as the same user and has no {@code ukehi.aeron.dir}. If the
+     * client starts its own driver, it refuses a directory that is in use or holds other files.
+     * <p>
+     * For such drivers, {@code GroupClients} appends {@code -group-N} to the name for each group after the first.
      */
     public ClientContext aeronDirectoryName(final String value)
     {
@@ -177,8 +184,9 @@ public final class ClientContext
     static final Setting<Boolean> EMBEDDED_DRIVER = ALL.flag(EMBEDDED_DRIVER_PROP_NAME, true);
 
     /**
-     * Sets whether the client starts its own media driver. If this is not set, it does so unless it is given an Aeron
-     * client or a directory, or finds a running driver in Aeron's default directory. A client with an {@code ipc}
+     * Whether the client starts its own media driver. If this is not set, it does so unless it is given an Aeron
+     * client, a directory or the response channel {@code aeron:ipc}. It also prefers a driver that runs in Aeron's
+     * default directory, unless it has security or runs its driver on its own thread. A client with an {@code ipc}
      * endpoint uses that member's driver for IPC, and starts its own for the other members. With false it reaches all
      * members through the one driver, and none while that is down.
      */
@@ -201,7 +209,7 @@ public final class ClientContext
     static final Setting<Boolean> DRIVER_INVOKER = ALL.flag(DRIVER_INVOKER_PROP_NAME, DRIVER_INVOKER_DEFAULT);
 
     /**
-     * Sets whether the embedded driver runs without a thread of its own. It then runs in each call of {@code poll}, so
+     * If true, the client's own driver runs without a thread of its own. It then runs in each call of {@code poll}, so
      * the program must poll continually, at least once a second. This saves each command two handovers between threads.
      */
     public ClientContext useDriverInvoker(final boolean value)
@@ -218,8 +226,8 @@ public final class ClientContext
     static final Setting<String> SECURITY_DIR = ALL.directory(SECURITY_DIR_PROP_NAME, null);
 
     /**
-     * Sets the directory with the client's certificate, and so turns security on. The client then starts its own media
-     * driver.
+     * The directory with the client's certificate. Setting it turns security on, and the client then starts its own
+     * media driver.
      */
     public ClientContext securityDirectoryName(final String value)
     {
@@ -236,8 +244,9 @@ public final class ClientContext
     static final Setting<String> RESPONSE_CHANNEL = ALL.text(RESPONSE_CHANNEL_PROP_NAME, RESPONSE_CHANNEL_DEFAULT);
 
     /**
-     * Sets the address at which members reach the client. Port 0 stands for any free port. If this is not set, each
-     * member answers to the address from which this machine reaches it.
+     * The address to which the members send replies over UDP: {@code HOST}, {@code HOST:PORT} or an Aeron channel. Port
+     * 0 stands for any free port. If this is not set, the client uses a free port, and each member answers to the
+     * address from which this machine reaches it.
      */
     public ClientContext responseChannel(final String value)
     {
@@ -254,7 +263,10 @@ public final class ClientContext
     static final Setting<Long> RESPONSE_STREAM_ID = ALL.number(
         RESPONSE_STREAM_ID_PROP_NAME, RESPONSE_STREAM_ID_DEFAULT, 0, Integer.MAX_VALUE);
 
-    /** Sets the stream id of the replies. With 0 the client chooses one at random. */
+    /**
+     * The id of the Aeron stream on which the client receives replies over UDP. With 0 the client chooses one at
+     * random.
+     */
     public ClientContext responseStreamId(final int value)
     {
         return set(RESPONSE_STREAM_ID, value);
@@ -269,7 +281,7 @@ public final class ClientContext
     public static final long CONNECT_TIMEOUT_DEFAULT_NS = TimeUnit.SECONDS.toNanos(10);
     static final Setting<Long> CONNECT_TIMEOUT = ALL.time(CONNECT_TIMEOUT_PROP_NAME, CONNECT_TIMEOUT_DEFAULT_NS, 1);
 
-    /** Sets how long {@code connect} looks for a leader. */
+    /** How long {@code connect} looks for a leader. */
     public ClientContext connectTimeoutNs(final long value)
     {
         return set(CONNECT_TIMEOUT, value);
@@ -289,7 +301,10 @@ public final class ClientContext
     public static final long MESSAGE_TIMEOUT_DEFAULT_NS = TimeUnit.SECONDS.toNanos(30);
     static final Setting<Long> MESSAGE_TIMEOUT = ALL.time(MESSAGE_TIMEOUT_PROP_NAME, MESSAGE_TIMEOUT_DEFAULT_NS, 1);
 
-    /** Sets how long a command waits for its reply. After that its outcome is unknown. */
+    /**
+     * How long a command waits for a leader, and then how long it waits for its reply. If no reply comes in time, the
+     * command's outcome is unknown. This is also the longest wait of a read.
+     */
     public ClientContext messageTimeoutNs(final long value)
     {
         return set(MESSAGE_TIMEOUT, value);
@@ -310,7 +325,7 @@ public final class ClientContext
     static final Setting<Long> KEEPALIVE_INTERVAL = ALL.time(
         KEEPALIVE_INTERVAL_PROP_NAME, KEEPALIVE_INTERVAL_DEFAULT_NS, 1);
 
-    /** Sets how long the leader may be silent before the client sends it a keep-alive. */
+    /** How long the leader may be silent before the client sends it a keep-alive message. */
     public ClientContext keepAliveIntervalNs(final long value)
     {
         return set(KEEPALIVE_INTERVAL, value);
@@ -331,7 +346,7 @@ public final class ClientContext
     static final Setting<Long> KEEPALIVE_TIMEOUT = ALL.time(
         KEEPALIVE_TIMEOUT_PROP_NAME, KEEPALIVE_TIMEOUT_DEFAULT_NS, 1);
 
-    /** Sets how long the client waits for the answer to a keep-alive before it looks for another leader. */
+    /** How long the client waits for the answer to a keep-alive message before it looks for another leader. */
     public ClientContext keepAliveTimeoutNs(final long value)
     {
         return set(KEEPALIVE_TIMEOUT, value);
@@ -352,8 +367,8 @@ public final class ClientContext
     static final Setting<Long> BACKOFF_MIN = ALL.time(BACKOFF_MIN_PROP_NAME, BACKOFF_MIN_DEFAULT_NS, 1);
 
     /**
-     * Returns how long the client first waits for a member's answer when it searches for the leader. The time doubles
-     * with every round through the members.
+     * How long the client first waits for a member's answer when it searches for the leader. The time doubles with
+     * every round through the members.
      */
     public long backoffMinNs()
     {
@@ -364,7 +379,7 @@ public final class ClientContext
     public static final long BACKOFF_MAX_DEFAULT_NS = TimeUnit.MILLISECONDS.toNanos(250);
     static final Setting<Long> BACKOFF_MAX = ALL.time(BACKOFF_MAX_PROP_NAME, BACKOFF_MAX_DEFAULT_NS, 1);
 
-    /** Returns the longest time that the client waits for a member's answer when it searches for the leader. */
+    /** The longest time that the client waits for a member's answer when it searches for the leader. */
     public long backoffMaxNs()
     {
         return settings.get(BACKOFF_MAX);
@@ -384,7 +399,7 @@ public final class ClientContext
     static final Setting<Long> MAX_OUTSTANDING = ALL.number(
         MAX_OUTSTANDING_PROP_NAME, MAX_OUTSTANDING_DEFAULT, 1, 1024 * 1024);
 
-    /** Sets the maximum number of commands in flight. */
+    /** The most commands that the client has in flight. */
     public ClientContext maxOutstanding(final int value)
     {
         return set(MAX_OUTSTANDING, value);
@@ -401,7 +416,8 @@ public final class ClientContext
         MAX_COMMAND_LENGTH_PROP_NAME, MAX_COMMAND_LENGTH_DEFAULT, 1, CommandLength.MAX);
 
     /**
-     * Sets the length of the longest command that the client prepares for. The leader decides which length it accepts.
+     * The longest command for which the client sizes its buffers. The members have their own limit,
+     * {@code ukehi.max.command.length}.
      */
     public ClientContext maxCommandLength(final int value)
     {
@@ -418,10 +434,12 @@ public final class ClientContext
     static final Setting<Long> TERM_LENGTH = ALL.size(TERM_LENGTH_PROP_NAME, TERM_LENGTH_DEFAULT, 0, 1 << 30);
 
     /**
-     * Sets the maximum length of an Aeron term buffer. The client has three term buffers for each member. They begin
-     * with 64 KiB and grow under load, to 8 MiB at most. With a member of version 0.3.0 or before they have the full
-     * length from the start, and a command can be at most an eighth of that length. 0 stands for eight times the
-     * longest command.
+     * The greatest length of the three term buffers of the client's stream to each member. They begin with 64 KiB and
+     * grow under load to this length, but not beyond 8 MiB. A command may be at most an eighth of this length. The
+     * value is a power of two from 64 KiB on, or 0 for eight times the longest command, which is 8 MiB by default. The
+     * member chooses the length for its stream of replies itself.
+     * <p>
+     * With a member of version 0.3.0 or before, the term buffers have the full length from the start.
      */
     public ClientContext termLength(final int value)
     {
@@ -438,7 +456,7 @@ public final class ClientContext
     static final Setting<Long> FRAGMENT_LIMIT = ALL.number(
         FRAGMENT_LIMIT_PROP_NAME, FRAGMENT_LIMIT_DEFAULT, 1, Integer.MAX_VALUE);
 
-    /** Sets how many fragments of Aeron's messages one poll reads at most. */
+    /** The most fragments of Aeron's messages that one {@code poll} reads. */
     public ClientContext fragmentLimit(final int value)
     {
         return set(FRAGMENT_LIMIT, value);

@@ -53,6 +53,8 @@ import java.util.concurrent.TimeUnit;
  * <b>One thread uses a client.</b> Several threads may take turns, with a happens-before between them, or share an
  * {@link AsyncClient}. A client works only while it is called. While commands are in flight or subscriptions are open,
  * poll it several times per keep-alive interval. Otherwise it may rest: it checks its session before the next command.
+ * That check follows a pause of 90% of {@link #sessionTimeoutNs()}, or of that timeout less one second if that is
+ * shorter, but of at least half the timeout. {@link #offer} returns {@link #NOT_CONNECTED} during the check.
  * <p>
  * <b>The cluster applies a command once.</b> It keeps a session for the client in its log, in which commands are
  * numbered. If the leader is lost or refuses a command, the client sends it again to the next leader, with all commands
@@ -63,15 +65,44 @@ import java.util.concurrent.TimeUnit;
  * was lost. The client then holds back its commands and all reads but stale ones, until the cluster has applied the
  * command or never will. So the next read of this client is final. The read of another client is not.
  * <p>
+ * <b>The client loses its session</b>, and with it the session's locks, in these cases:
+ * <ul>
+ *   <li>A command has an unknown outcome, and the client has received no reply for {@code ukehi.session.timeout}. The
+ *   client then closes the session itself. With the default timeouts, this usually happens as soon as a command times
+ *   out.</li>
+ *   <li>The cluster has not heard from the client for {@code ukehi.session.timeout}.</li>
+ *   <li>The cluster was restored from a backup.</li>
+ *   <li>The leader could not renew the session, because commits took more than half of that timeout, or because other
+ *   clients needed the memory of replies that this one has not confirmed.</li>
+ * </ul>
+ * All commands in flight then end as unknown, and the client opens a new session. A client whose role was lowered to
+ * {@code read} gets no confirmation that its session has ended, so its reads resume only after the session timeout. If
+ * the state machine closes a session, the client opens a new one only for its next command. If the state machine closes
+ * that one before its first command, a waiting call or a future fails with {@link CommandRejectedException}, and a
+ * command of {@link #offer} ends as unknown. A {@linkplain #sender() named sender} keeps its commands if it can.
+ * <p>
  * <b>To outlive this process</b>, give a command a {@link RequestKey}, or give the client a
  * {@link ClientContext#sender(String) sender's name} and number its commands.
  * <p>
  * <b>A listener</b> may offer commands and queries, open and close subscriptions, and close the client. A call that
  * polls or waits throws an {@link IllegalStateException} there, and changes nothing. So does {@link #offer} during a
  * waiting call that has no listener for other commands.
+ * The client refuses such a call instead of queuing it, because waiting for its result would need a poll inside a poll.
+ * To write in response to a change, record the change in the listener and write after the outer call returns, or use a
+ * second client. If the answer to an {@link #offerQuery} arrives during a waiting call, the client keeps the answer for
+ * the next poll.
+ * <p>
+ * If a listener throws while {@link #request(byte[])} waits for its reply, that call rethrows the exception, and the
+ * command's outcome is unknown. The client treats a listener's {@link UkehiClientException} differently, because you
+ * could mistake it for the command's outcome: it keeps such an exception, and throws it from the next poll or waiting
+ * call.
  * <p>
  * A call that waits polls the client itself. Unless it takes a listener for other commands, no command of
  * {@link #offer} may be outstanding. In the steady state, {@link #offer} and {@link #poll} allocate nothing.
+ * <p>
+ * <b>An open client keeps the process alive</b> after the main method has returned, unless a daemon thread has opened
+ * it. If the main method throws, the client lets the process exit, so that a supervisor can restart it. In Spring Boot,
+ * make the client a bean, so that Spring closes it after a failed start.
  */
 public final class UkehiClient implements AutoCloseable
 {
@@ -110,7 +141,10 @@ public final class UkehiClient implements AutoCloseable
      * not sent.
      */
     public static final long TWO_CLUSTERS = ResultCodes.TWO_CLUSTERS;
-    /** A member runs 0.3.0 or before, so the cluster takes no request keys yet. The command was not sent. */
+    /**
+     * A member runs 0.3.0 or before, so the cluster takes no request keys yet: upgrade all members. The command was not
+     * sent.
+     */
     public static final long UNSUPPORTED = ResultCodes.UNSUPPORTED;
     /** The client has lost its sender's name, and {@link #sender()} throws the reason. The command was not sent. */
     public static final long NAME_LOST = ResultCodes.NAME_LOST;
@@ -406,6 +440,7 @@ public final class UkehiClient implements AutoCloseable
 
     /**
      * Sends a query, if it can be sent at once. The state machine answers it without an entry in the log.
+     * A query may have 128 KiB, less a header. A client may have up to 256 queries in flight at each member.
      *
      * @param consistency which commits the answer must include. {@link ReadConsistency#LINEARIZABLE} and {@link
      *                    ReadConsistency#LEASE} ask the leader, the others the given member.
@@ -676,6 +711,7 @@ public final class UkehiClient implements AutoCloseable
 
     /**
      * Receives the messages that the state machine publishes on a topic. Otherwise as {@link #receive}.
+     * A client may have up to 16 subscriptions. {@link PushSubscription#problem()} says why one gets no messages.
      *
      * @param fromNumber of the first message wanted; 0 for the next one that is published. A number beyond that
      *                   leads to {@link PushListener#onOtherHistory}.
@@ -836,7 +872,8 @@ public final class UkehiClient implements AutoCloseable
 
     /**
      * Removes a member, which may be the leader. The removal of a former member succeeds again. Returns
-     * {@link AdminOutcome#NO_SUCH_MEMBER} if the leader remembers no member with this id.
+     * {@link AdminOutcome#NO_SUCH_MEMBER} if the leader remembers no member with this id. It remembers the last fifteen
+     * members that it has heard.
      */
     public AdminAnswer removeMember(final int memberId, final Duration timeout)
     {

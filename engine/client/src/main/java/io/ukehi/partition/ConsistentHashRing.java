@@ -21,7 +21,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * XXH64 of the node's name in UTF-8 with seed {@code i}. A key's hash is XXH64 of its bytes with seed 0, and the key
  * belongs to the node that has the first point at or after it. If two nodes have the same point, it belongs to the one
  * with the lesser name ({@link String#compareTo}). So the same nodes, in any order, give the same ring on every
- * machine, in every language and release. The page "Partitioning" of the manual has values to check against.
+ * machine, in every language and release. The manual's internals/protocol.md has values to check against.
  * <p>
  * With {@code p} points, the keys of a node deviate from its share by about {@code 1 / sqrt(p)} (standard deviation): 4
  * % at 150 virtual nodes, and hardly ever as much as 10 %. With one point for each virtual node it would be 8 %, and

@@ -6,6 +6,7 @@ import io.ukehi.client.UkehiClientException;
  * Thrown if the members no longer have the commands that a subscriber wants, because a snapshot has replaced them.
  * Build the read model from the state ({@link LogListener#onSnapshot}), or begin at {@link #firstIndex()} if the
  * missing commands do not matter.
+ * It is also thrown if all members have reported for 5 s that they have neither the commands nor a snapshot.
  */
 public final class LogGoneException extends UkehiClientException
 {

@@ -28,6 +28,16 @@ import org.agrona.concurrent.NanoClock;
  * member that does not lead; name only learners to keep the work away from all voters. It needs no session, and adds no
  * entries to the log. A slow subscriber delays nobody.
  * <p>
+ * By default the subscriber moves to another member when its member has been silent for a second, or has known no
+ * leader for five seconds. It counts towards that member's {@code ukehi.session.limit}. A follower delivers a command
+ * only when it knows that the command is committed. It learns that with the next command, or, if none follows, after a
+ * sixteenth of the heartbeat interval. A member reads its log at up to 7 MiB/s for all subscribers that are catching
+ * up. If the load is higher, so that they would never catch up, each may read twice as fast as the member applies
+ * commands.
+ * <p>
+ * One member that belongs to another cluster causes no {@link LogListener#onOtherHistory}. The subscriber switches to
+ * that cluster when most of its endpoints belong to it, or when no endpoint has served its own cluster for a minute.
+ * <p>
  * The subscriber does not deliver changes that have no command, which a state machine makes when a timer fires, or when
  * a session begins or ends.
  * <p>

@@ -248,7 +248,8 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link
             case OK -> isFirstRound ? "leads" : null;
             case REDIRECT -> isFirstRound && reply.leaderId() <= 0 ? "knows no leader" : null;
             case RECOVERING -> isFirstRound ? "is still replaying its log" : null;
-            case SESSION_LIMIT -> "has as many clients as it may (ukehi.session.limit)";
+            case SESSION_LIMIT ->
+                "has as many clients as it may (ukehi.session.limit): close unused clients, or raise that limit";
             case NOT_BEGUN -> "belongs to no cluster yet";
             default -> "answered " + code;
         };

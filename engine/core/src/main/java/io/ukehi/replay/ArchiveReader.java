@@ -29,6 +29,10 @@ import org.agrona.concurrent.UnsafeBuffer;
  * throws, and throws as {@link Replay#run} does, also if the archive lacks the position or has a gap after it. It
  * throws an {@link OtherHistoryException} if the archive has no history of the position's cluster.
  * <p>
+ * An item waits for its check for at most a minute of the log, or until the waiting items fill a quarter of the heap.
+ * If the subscription still reports missed items after the reader has returned, catch up again from the stored
+ * position.
+ * <p>
  * After a restore the reader follows the line to the restored cluster, and its positions name that cluster. It delivers
  * nothing that the restore has undone. If the read model may have got such an item before, the reader delivers nothing
  * at all, and throws an {@link OtherHistoryException}.

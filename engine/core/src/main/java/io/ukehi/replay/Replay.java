@@ -30,6 +30,22 @@ import org.agrona.CloseHelper;
  * clocks, by default in the zone of the JVM. A day alone includes the whole day. In an archive, a replay follows one
  * line from history to history, and leaves out what a restore has undone.
  * One thread uses a replay, and the state machine runs on that thread.
+ * <p>
+ * A replay has these limits:
+ * <ul>
+ *   <li>The steps show what this build does. Only a later check confirms that the cluster did the same.</li>
+ *   <li>A time beyond an end of the archive is refused.</li>
+ *   <li>A data directory ends with the last entry that its member knew to be committed, which after a kill may be a
+ *   little early. The member cannot start during the replay.</li>
+ *   <li>The rows of a bulk command go into a file in {@code java.io.tmpdir}, so they need room there.</li>
+ *   <li>If the log has no checks, a replay reads all later files, because any of them may record that a command has
+ *   failed. So does a restore.</li>
+ *   <li>A repeated command never reaches the state machine, so it has no step.</li>
+ *   <li>A message is decoded if its type is numbered, or is the machine's only type without a number.</li>
+ *   <li>With any build, a replay fails at entries for which an operator has accepted a difference. Begin at a later
+ *   snapshot.</li>
+ *   <li>A bridged service of Aeron Cluster cannot be replayed.</li>
+ * </ul>
  */
 public final class Replay implements AutoCloseable
 {

@@ -51,6 +51,21 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>
  * The tester compares the snapshots of its two instances only if the state machine has no digest, as a cluster does. So
  * a snapshot in the order of a hash map is no mistake with a digest, but a weak digest hides what a loader forgets.
+ * <p>
+ * These are the mistakes in snapshots that a restart finds:
+ * <ul>
+ * <li>The snapshot leaves out part of the state: the digest or the replies differ after it is loaded.</li>
+ * <li>The snapshot contains the time: two snapshots of one instance have different bytes.</li>
+ * <li>The task ignores {@code false} from {@code write}: the tester's writer refuses each record once.</li>
+ * <li>The loader does not clear the state, or keeps the buffer: one instance loads each snapshot over its older state,
+ * from a buffer that is then overwritten.</li>
+ * <li>The loader keeps a cache: two instances take turns, and load each other's snapshots. Their replies, or their
+ * answers to the test's last 16 queries, differ from those of a third. That shows only if the test queries a row that
+ * changes, or changes a row several times.</li>
+ * <li>The task does not release the frozen state in {@code close}: tasks are abandoned before their end.</li>
+ * <li>{@code isAppliedDuringSnapshot} returns true, but the state is not frozen: commands arrive while a task is
+ * open.</li>
+ * </ul>
  *
  * @param <M> the type of the state machine.
  */
@@ -339,6 +354,8 @@ public final class StateMachineTester<M extends StateMachine>
      * instances that have missed some commands load a snapshot over their older state, and go on. These also get the
      * test's newest queries, before and after each load. Further instances repeat the steps at up to four older state
      * machine versions, to find a command that writes something newer and is refused for it.
+     * <p>
+     * The tester takes a snapshot at up to 32 of the steps since the last restart.
      *
      * @return false if the state machine has no snapshots. Then both apply all commands again.
      */
@@ -394,7 +411,12 @@ public final class StateMachineTester<M extends StateMachine>
         restartAt(version);
     }
 
-    /** Returns what a node would have passed to its error handler, such as refused events, oldest first. */
+    /**
+     * Returns what a node would have passed to its error handler, such as refused events, oldest first.
+     * <p>
+     * A write that is dropped before its version, and a row that one timer replaces for another, fail only a test that
+     * names a version or uses a history.
+     */
     public List<Throwable> reports()
     {
         reports.takeFrom(members);
@@ -417,6 +439,10 @@ public final class StateMachineTester<M extends StateMachine>
      * If the file does not exist, records the test's steps and their results in it, and fails once. Keep the file under
      * version control. If it exists, runs the file's steps at their recorded versions on a new state machine, and
      * compares the results. The file is never overwritten, and this tester's state does not change.
+     * <p>
+     * A replay compares the digest, or the snapshot if the machine had no digest, or the replies if it had neither.
+     * {@code allowReports("only the reply differs")} accepts other replies. Queries are not recorded. The file is text
+     * of up to 8 MiB with a checksum, in which line ends, blanks and a byte order mark do not matter.
      *
      * @throws AssertionError           with the first step that leaves another state, other timers or other messages.
      *                                  A step with only another reply is a {@link #reports() report}.

@@ -114,7 +114,8 @@ final class ClientMemory
             // All groups share them.
             limitByPart.put("streams", (double)streams.limit());
             usedByPart.put("streams", (double)streams.usedLength());
-            metrics.counter("ukehi_streams_refused", "Requests for streams to or from clients that found no room",
+            metrics.counter("ukehi_streams_refused", "Requests for streams to or from clients that found no room; " +
+                "a refused client repeats its request ten times a second",
                 streams.refusedCount());
         }
         metrics.gauges("ukehi_budget_limit_bytes", "Memory that clients may use, by part", "part", limitByPart);

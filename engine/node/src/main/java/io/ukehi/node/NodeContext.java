@@ -58,6 +58,9 @@ import org.agrona.concurrent.YieldingIdleStrategy;
  * file given to {@link #load(Path)}, and otherwise uses the default. Times are in nanoseconds here and have a unit in
  * properties ({@code 150ms}); sizes are in bytes here and may have a unit there ({@code 64m}).
  * <p>
+ * Several settings for snapshots replace a rule when they are set. While such a setting is unset, its getter returns a
+ * fixed number, although the member follows the rule.
+ * <p>
  * A first program needs only {@link #alone()} and {@link #stateMachine(StateMachine)}. A member of a cluster needs
  * {@link #memberId(int)}, {@link #members(String)} and {@link #dataDirectory(Path)} instead of {@code alone()}. A
  * context can launch only one node.
@@ -105,7 +108,10 @@ public final class NodeContext
         StorageAccess.wrapper = (context, wrapper) -> ((NodeContext)context).storageWrapper = wrapper;
     }
 
-    /** Each constant of a setting adds itself to this list. */
+    /**
+     * Each constant of a setting adds itself to this list. The manual's reference shows the first paragraph of each
+     * setter's Javadoc, so rare cases belong in later paragraphs.
+     */
     static final SettingList ALL = new SettingList();
 
     static final int MAX_MEMBERS = 7;
@@ -117,7 +123,7 @@ public final class NodeContext
     public static final String MEMBER_ID_PROP_NAME = "ukehi.member.id";
     static final Setting<Long> MEMBER_ID = ALL.number(MEMBER_ID_PROP_NAME, 0, Long.MIN_VALUE, Long.MAX_VALUE);
 
-    /** This member's id. */
+    /** This member's id, which must be one of those in {@code ukehi.members}. */
     public NodeContext memberId(final int value)
     {
         return set(MEMBER_ID, value);
@@ -133,8 +139,15 @@ public final class NodeContext
 
     /**
      * The 1 to 7 members with which the cluster begins, separated by commas. Each is
-     * {@code ID=HOST:PEERPORT:CLIENTPORT}; both ports are UDP. Once the cluster has begun, the log says who the members
-     * are.
+     * {@code ID=HOST:PEERPORT:CLIENTPORT}; both ports are UDP. Once the log has entries, it says who the members are,
+     * and a member uses only its own entry of this list, to know where it listens.
+     * <p>
+     * The others must reach each member at its address, so the host cannot be {@code 0.0.0.0} or {@code ::}. If the log
+     * still has such an address for a member, correct it with {@code ukehi members add}, or with {@code ukehi members
+     * readdress} if the cluster has no leader.
+     * <p>
+     * If a host name has addresses of both IPv4 and IPv6, each JVM takes the one that it prefers. So give all members
+     * and clients the same {@code java.net.preferIPv6Addresses}, or write addresses.
      */
     public NodeContext members(final String value)
     {
@@ -159,8 +172,15 @@ public final class NodeContext
     static final Setting<String> LISTEN_HOST = ALL.text(LISTEN_HOST_PROP_NAME, null);
 
     /**
-     * The address at which this member opens its ports, if that is not its host in {@code ukehi.members}.
-     * {@code 0.0.0.0} stands for all addresses of the machine.
+     * The address at which this member opens its ports, if that is not its host in {@code ukehi.members}, as in a
+     * container or behind address translation. {@code 0.0.0.0} stands for all addresses of the machine, and so does
+     * {@code ::} with IPv6.
+     * <p>
+     * A member that listens at all addresses can be reached at two of them: its address in {@code ukehi.members}, and
+     * the address that its machine's routes prefer. With an external media driver, it can be reached only at the
+     * preferred address. At any other address, or at one that the machine gets only after the member's start, the
+     * member's answers come from the wrong address, and nobody accepts them. In that case, name the address at which
+     * the datagrams arrive.
      */
     public NodeContext listenHost(final String value)
     {
@@ -287,8 +307,8 @@ public final class NodeContext
     static final Setting<Long> GROUPS = ALL.number(GROUPS_PROP_NAME, 1, 1, MAX_GROUPS);
 
     /**
-     * The number of groups that each member runs; {@link UkehiGroups} launches them. It is fixed when the data
-     * directory is first used.
+     * The number of groups that each member runs. It is fixed when the data directory is first used. A program launches
+     * several groups with {@link UkehiGroups}.
      */
     public NodeContext groups(final int value)
     {
@@ -311,7 +331,9 @@ public final class NodeContext
     static final Setting<Long> ELECTION_TIMEOUT_MIN = ALL.time(ELECTION_TIMEOUT_MIN_PROP_NAME, 150 * MS, 1, HOUR);
 
     /**
-     * The shortest election timeout. Each follower chooses its timeout at random between the shortest and the longest.
+     * The shortest election timeout, which must be longer than {@code ukehi.heartbeat.interval}. Each follower chooses
+     * its timeout at random between the shortest and the longest. A node lengthens its election timeouts by the
+     * measured round trips to the other voters.
      */
     public NodeContext electionTimeoutMinNs(final long value)
     {
@@ -326,7 +348,10 @@ public final class NodeContext
     public static final String ELECTION_TIMEOUT_MAX_PROP_NAME = "ukehi.election.timeout.max";
     static final Setting<Long> ELECTION_TIMEOUT_MAX = ALL.time(ELECTION_TIMEOUT_MAX_PROP_NAME, 300 * MS, 1, HOUR);
 
-    /** The longest election timeout. A leader that has not heard from a majority for this long steps down. */
+    /**
+     * The longest election timeout, which must be longer than the shortest. A leader that has not heard from a majority
+     * for this long steps down.
+     */
     public NodeContext electionTimeoutMaxNs(final long value)
     {
         return set(ELECTION_TIMEOUT_MAX, value);
@@ -349,6 +374,9 @@ public final class NodeContext
     /**
      * The time between a leader's heartbeats. An idle leader waits up to 1.5 times as long, but at most half of the
      * shortest election timeout.
+     * <p>
+     * An idle leader waits longer because heartbeats are most of the work of an idle cluster. So with the default
+     * settings, a pause of 75 ms can cost an idle leader its leadership, and one of 100 ms a busy leader.
      */
     public NodeContext heartbeatIntervalNs(final long value)
     {
@@ -371,7 +399,10 @@ public final class NodeContext
 
     /**
      * This member's priority as a leader. A leader transfers leadership to a voter that has a higher priority and has
-     * caught up.
+     * caught up. Elections ignore priorities.
+     * <p>
+     * The leader tries a transfer at most once in 10 election timeouts. The voter must have all committed entries. Its
+     * disk must not be full, and must have been fast for {@code ukehi.slow.disk.timeout}.
      */
     public NodeContext leaderPriority(final int value)
     {
@@ -386,7 +417,13 @@ public final class NodeContext
     public static final String DEMOTION_TIMEOUT_PROP_NAME = "ukehi.demotion.timeout";
     static final Setting<Long> DEMOTION_TIMEOUT = ALL.time(DEMOTION_TIMEOUT_PROP_NAME, 0, 0);
 
-    /** A voter that has been silent for this long becomes a learner until it returns. 0 turns demotion off. */
+    /**
+     * A voter that has been silent for this long becomes a learner, so that the quorum shrinks. It votes again when it
+     * has returned and caught up. 0 turns demotion off, and any other value must be longer than
+     * {@code ukehi.election.timeout.max}.
+     * <p>
+     * The leader demotes one voter at a time, and only while a majority of the remaining voters answers.
+     */
     public NodeContext demotionTimeoutNs(final long value)
     {
         return set(DEMOTION_TIMEOUT, value);
@@ -416,9 +453,12 @@ public final class NodeContext
     static final Setting<Boolean> READ_LEASE = ALL.flag(READ_LEASE_PROP_NAME, false);
 
     /**
-     * If true, the leader answers lease reads without asking the other members. Leases are correct only while the
-     * members' clocks run at nearly the same rate. A machine that was suspended notices that by its wall clock. Do not
-     * use leases where both the wall clock and the monotonic clock can stop, as in a paused virtual machine.
+     * If true, the leader answers lease reads without asking the other members; if false, it treats them as
+     * linearizable reads. Leases are correct only while the members' clocks run at nearly the same rate. Do not use
+     * them where both the wall clock and the monotonic clock can stop, as in a paused virtual machine.
+     * <p>
+     * A machine that was suspended notices that by its wall clock. With leases, a restarted member votes for nobody
+     * during the shortest election timeout.
      */
     public NodeContext readLease(final boolean value)
     {
@@ -452,8 +492,12 @@ public final class NodeContext
         MAX_COMMAND_LENGTH_PROP_NAME, MAX_LENGTH_DEFAULT, 1, MAX_LENGTH);
 
     /**
-     * The longest command in bytes. A higher value needs more shared memory: each term buffer of the streams that carry
-     * entries between members is at least eight times as long, and at least 4 MiB.
+     * The longest command in bytes; a longer one is refused. If the members' values differ, the lowest one applies. To
+     * allow a longer command, raise this setting on all members, and {@code ukehi.client.max.command.length} on the
+     * client. A higher value needs more shared memory.
+     * <p>
+     * Each term buffer of the streams that carry entries between members is at least eight times as long as the longest
+     * command, and at least 4 MiB.
      */
     public NodeContext maxCommandLength(final int value)
     {
@@ -470,8 +514,9 @@ public final class NodeContext
         MAX_REPLY_LENGTH_PROP_NAME, MAX_LENGTH_DEFAULT, 0, MAX_LENGTH);
 
     /**
-     * The longest reply of the state machine, and its longest message to clients, in bytes. A state machine can raise
-     * this limit with {@link StateMachine#maxReplyLength()}; the built-in store needs 1023 KiB.
+     * The longest reply of the state machine, and its longest message to clients, in bytes. A longer reply stops the
+     * member. A state machine can raise this limit with {@link StateMachine#maxReplyLength()}; the built-in store needs
+     * 1023 KiB.
      */
     public NodeContext maxReplyLength(final int value)
     {
@@ -501,7 +546,10 @@ public final class NodeContext
     static final Setting<Long> MAX_INFLIGHT_LENGTH = ALL.size(
         MAX_INFLIGHT_LENGTH_PROP_NAME, 4 * 1024 * 1024, 1024, Integer.MAX_VALUE);
 
-    /** The most bytes in flight to one follower: sent, and not yet acknowledged. One message is always allowed. */
+    /**
+     * The most bytes in flight to one follower: sent, and not yet acknowledged. It must be at least
+     * {@code ukehi.max.append.length}. One message is always allowed.
+     */
     public NodeContext maxInflightLength(final int value)
     {
         return set(MAX_INFLIGHT_LENGTH, value);
@@ -596,8 +644,9 @@ public final class NodeContext
     static final Setting<Long> TIMER_LIMIT = ALL.number(TIMER_LIMIT_PROP_NAME, 0, 0, NodeBudget.MAX_TIMER_LIMIT);
 
     /**
-     * The number of pending timers for which this member has memory. With 0, the member takes as many as always fit
-     * into a quarter of the group's heap. The members agree on the lowest value.
+     * The number of pending timers for which this member has memory. At the limit, the state machine cannot set another
+     * timer. With 0, the member takes as many as always fit into a quarter of the heap that the group has left after
+     * its fixed buffers and its clients. The members agree on one limit, which begins as the lowest value.
      */
     public NodeContext timerLimit(final int value)
     {
@@ -613,11 +662,14 @@ public final class NodeContext
     static final Setting<Long> KEYS_LIMIT = ALL.size(KEYS_LIMIT_PROP_NAME, 0, 0, 64L << 30);
 
     /**
-     * The bytes of request keys for which this member has memory. A key takes about 70 bytes beside its own bytes and
-     * its reply. With 0, the keys may take up to a quarter of the machine's or container's memory that the member does
-     * not plan for anything else. The limit is then at most 2 GiB for all groups, unless a sixteenth of the heap is
-     * more. The keys are not on the heap.
-     * The members' limit begins as the lowest value. It rises when all have more, and falls when none has that much.
+     * The bytes of request keys (idempotency keys) for which this member has memory. A key takes about 70 bytes beside
+     * its own bytes and its reply. With 0, the limit follows the machine's memory. The members agree on one limit,
+     * which begins as the lowest value. It rises when all have more, and falls when none has that much. So a member
+     * that joins with less does not lower the limit in force, and needs memory for all keys.
+     * <p>
+     * With 0, the keys may take up to a quarter of the machine's or container's memory that the member does not plan
+     * for anything else. The limit is then at most 2 GiB for all groups, unless a sixteenth of the heap is more. The
+     * keys are not on the heap.
      */
     public NodeContext keysLimit(final long value)
     {
@@ -634,8 +686,8 @@ public final class NodeContext
         ALL.retention(KEYS_RETENTION_PROP_NAME, HOUR, SECOND, 366 * 24 * HOUR, true);
 
     /**
-     * How long the cluster keeps a request key, in cluster time. The members agree on it as on their
-     * {@link #keysLimit(long)}. A new retention also applies to the keys that are there already.
+     * How long the cluster keeps a request key, in cluster time. The members agree on it as on
+     * {@code ukehi.keys.limit}. A new retention also applies to the keys that are there already.
      */
     public NodeContext keysRetentionNs(final long value)
     {
@@ -658,8 +710,11 @@ public final class NodeContext
         PUSH_RETENTION_PROP_NAME, SessionLimits.DEFAULT.pushRetention(), 0, 1 << 30);
 
     /**
-     * The bytes of memory in which each member keeps messages to clients. The leader's value applies to all members,
-     * and a change takes effect when the next client connects. Set it only when all members run 0.2.0 or later.
+     * The bytes of memory in which each member keeps messages to clients. When that is full, the member drops the
+     * oldest messages. The leader's value applies to all members, and a change takes effect when the next client
+     * connects.
+     * <p>
+     * Set it only when all members run 0.2.0 or later.
      */
     public NodeContext pushRetention(final int value)
     {
@@ -676,7 +731,8 @@ public final class NodeContext
 
     /**
      * The data directory, which must be on a local disk; {@code ukehi-data/node-ID} if it is not set. The node creates
-     * the directory if necessary, and locks it while it runs.
+     * the directory if necessary, and locks it while it runs. A data directory belongs to the member, the cluster and
+     * the groups with which it was first used.
      */
     public NodeContext dataDirectoryName(final String value)
     {
@@ -715,7 +771,11 @@ public final class NodeContext
     public static final String WRITE_MODE_PROP_NAME = "ukehi.write.mode";
     static final Setting<WriteMode> WRITE_MODE = ALL.choice(WRITE_MODE_PROP_NAME, WriteMode.SYSTEM_CALL);
 
-    /** Whether the log writes through a shared mapping or with system calls. Any start may change it. */
+    /**
+     * Whether the log writes through a shared mapping or with system calls. Any start may change the mode.
+     * {@code MAPPED} is quicker only for short batches without fsyncs, and with it a stalled disk may stop all threads
+     * of the JVM.
+     */
     public NodeContext writeMode(final WriteMode value)
     {
         return set(WRITE_MODE, value);
@@ -748,7 +808,12 @@ public final class NodeContext
     static final Setting<CorruptionPolicy> CORRUPTION_POLICY = ALL.choice(
         CORRUPTION_POLICY_PROP_NAME, CorruptionPolicy.TRUNCATE_TO_LAST_GOOD);
 
-    /** What a starting node does with damaged data. */
+    /**
+     * What a starting node does with damaged data. {@code TRUNCATE_TO_LAST_GOOD}: it keeps everything before the
+     * damage, and sets the rest aside. {@code REFUSE_START}: it does not start, and changes nothing.
+     * {@code ALERT_AND_CONTINUE}: it leaves the entries after the damage in place, and the leader sends only the
+     * missing ones.
+     */
     public NodeContext corruptionPolicy(final CorruptionPolicy value)
     {
         return set(CORRUPTION_POLICY, value);
@@ -790,7 +855,10 @@ public final class NodeContext
     public static final String SLOW_DISK_TIMEOUT_PROP_NAME = "ukehi.slow.disk.timeout";
     static final Setting<Long> SLOW_DISK_TIMEOUT = ALL.time(SLOW_DISK_TIMEOUT_PROP_NAME, 5 * SECOND, 1);
 
-    /** A leader whose disk has been slow for this long transfers leadership. */
+    /**
+     * A leader whose disk has been slow for this long transfers leadership. A slow disk delays no commands as long as
+     * the members with fast disks are a majority.
+     */
     public NodeContext slowDiskTimeoutNs(final long value)
     {
         return set(SLOW_DISK_TIMEOUT, value);
@@ -828,8 +896,10 @@ public final class NodeContext
         ALL.time(CHECK_INTERVAL_PROP_NAME, TimeUnit.SECONDS.toNanos(1), 0, TimeUnit.HOURS.toNanos(1));
 
     /**
-     * The time between two checks of the members' states under load. A check also follows the last command after a
-     * tenth of this time. With 0 on all members, they compare only their snapshots, and no replay.
+     * The time between two checks of the members' states (state hash checks) under load. A check also follows the last
+     * command after a tenth of this time, and an idle cluster appends none. With 0 on all members, they compare only
+     * their snapshots. Nothing then checks the log that a member replays at its start, and nothing keeps
+     * {@code ukehi.skip.entry} from skipping a command that was applied.
      */
     public NodeContext checkIntervalNs(final long value)
     {
@@ -853,6 +923,8 @@ public final class NodeContext
     /**
      * A range of entries, such as {@code 4700-4950}, in which this member's state may differ from what the log records.
      * This changes results that clients have been told. Copy the value from the message of a member that has stopped.
+     * <p>
+     * A member without checks reports no difference, and takes its snapshot without waiting for a majority.
      */
     public NodeContext checkAccept(final String value)
     {
@@ -868,9 +940,10 @@ public final class NodeContext
     static final Setting<String> SKIP_ENTRY = ALL.text(SKIP_ENTRY_PROP_NAME, null);
 
     /**
-     * The commands or events that this member passes over because they throw, such as {@code 4711.0-9f3c2a10}, with
-     * commas between them. Copy each value from the message of a member that has stopped. The log records what
-     * a majority has passed over. So a member no longer needs the setting once it has applied later entries.
+     * The commands or events that this member skips (passes over) because they throw, such as {@code 4711.0-9f3c2a10},
+     * with commas between them. Copy each value from the message of a member that has stopped. Without {@code .0}, the
+     * number of the call, the member skips all calls of the entry. The log records what a majority has skipped, so a
+     * member no longer needs the setting once it has applied later entries.
      */
     public NodeContext skipEntry(final String value)
     {
@@ -903,7 +976,10 @@ public final class NodeContext
     static final Setting<Long> ARCHIVE_RETENTION =
         ALL.retention(ARCHIVE_RETENTION_PROP_NAME, 0, 0, Long.MAX_VALUE, false);
 
-    /** The archive keeps each state of this last period within reach, and removes older files. 0 sets no period. */
+    /**
+     * The archive keeps each state of this last period within reach, such as {@code 30d}, and removes older files. 0
+     * sets no period.
+     */
     public NodeContext archiveRetentionNs(final long value)
     {
         return set(ARCHIVE_RETENTION, value);
@@ -935,7 +1011,10 @@ public final class NodeContext
     static final Setting<Long> ARCHIVE_BACKLOG = ALL.keptSize(
         ARCHIVE_BACKLOG_PROP_NAME, ArchivePolicy.BACKLOG_LENGTH_DEFAULT);
 
-    /** The most bytes of log that the member keeps because its archive lacks them, if its disk has room. */
+    /**
+     * The most bytes of log that a group keeps on the member's disk because the archive lacks them, if the disk has
+     * room.
+     */
     public NodeContext archiveBacklog(final long value)
     {
         return set(ARCHIVE_BACKLOG, value);
@@ -953,7 +1032,39 @@ public final class NodeContext
     /**
      * A snapshot is due at multiples of this number of entries, or less often if {@code ukehi.snapshot.log.percent}
      * says so. If you do not set it, a snapshot is due when the log since the last one is as long as the state was
-     * then. 0 turns both triggers off. For a {@code ServiceBridge} they are off unless you set this.
+     * then. 0 turns both triggers off; without a length or an interval, the node then takes a snapshot only on request.
+     * For a {@code ServiceBridge} both triggers are off unless you set this.
+     * <p>
+     * <b>The default trigger.</b> The size of the state is {@link StateMachine#stateSize()} or the length of the last
+     * snapshot, whichever is more. A state that grows as fast as its log gets a snapshot each time that it doubles. For
+     * a state below 64 MiB, the member also waits until it has 64 MiB of new log, or until it has 10,000 new entries
+     * and 10 s have passed. It leaves out this further wait if the snapshot is one that a leader skips: a long snapshot
+     * of a state machine that applies no commands meanwhile.
+     * <p>
+     * <b>Turns.</b> The members take turns, and each freezes its state when its turn begins. Members without checks
+     * compare their snapshots, so they all freeze their states at the same index, and then wait for their turns. A
+     * member that is behind catches up before it takes a snapshot. The others wait for that member, and they also wait
+     * for an absent voter. Each wait ends when the log since the last snapshot has reached a multiple of the present
+     * state, which counts as at least 64 MiB here: 1.5 times the state for an absent voter, twice the state for the
+     * member's turn, and three times the state for catching up. The wait for a turn also ends after one minute, plus
+     * once to twice the time that all voters together would need for their snapshots.
+     * <p>
+     * <b>When a setting makes a snapshot due</b>, the member freezes its state at once, even while it is behind, unless
+     * it is a leader that skips the snapshot. It then waits for its turn to write, but only until
+     * {@code ukehi.snapshot.length}, {@code ukehi.snapshot.interval} or {@code ukehi.snapshot.log.max} is reached
+     * again.
+     * <p>
+     * <b>When space is short.</b> A member with less free room than 1.5 times the state plus eight segments first
+     * removes its older snapshots, and then the log that no answering member needs. It removes nothing that a setting
+     * keeps. What it has written of its next snapshot counts as free room, unless the member is behind. If that is not
+     * enough, and this trigger is not off, it takes snapshots earlier: when the new log is half as long as the state.
+     * As the room runs out, that falls to a sixteenth of the state, but never below two segments. Such a snapshot
+     * cannot wait for a common index, so members without checks do not compare it. With less room than 1.25 times the
+     * state plus eight segments, the member no longer waits for its turn.
+     * <p>
+     * A member that catches up while it is short of space takes no further committed entries while it applies those
+     * that it has, or while it loads or writes a snapshot. If another member fails meanwhile and the majority needs
+     * this one, commands wait for that long.
      */
     public NodeContext snapshotEntries(final long value)
     {
@@ -1018,9 +1129,9 @@ public final class NodeContext
         SNAPSHOT_LOG_PERCENT_PROP_NAME, SnapshotPolicy.LOG_PERCENT_DEFAULT, 0, SnapshotPolicy.MAX_LOG_PERCENT);
 
     /**
-     * A snapshot that is due by entries waits until the log since the last snapshot has reached this percentage of that
-     * snapshot's size. At 100, a snapshot writes no more than the log that follows it. With 0, the size of a snapshot
-     * does not delay the next one.
+     * A snapshot that is due by default or by entries waits until the log since the last snapshot has reached this
+     * percentage of the size that the state had then. At 100, a snapshot writes no more than the log that follows it.
+     * With 0, the size of a snapshot does not delay the next one.
      */
     public NodeContext snapshotLogPercent(final long value)
     {
@@ -1038,7 +1149,8 @@ public final class NodeContext
 
     /**
      * The wait for {@code ukehi.snapshot.log.percent} ends after this many bytes of new log, however large the last
-     * snapshot was. It has no such end unless you set this.
+     * snapshot was. It has no such end unless you set this. Even then, a snapshot is due only after 64 MiB of log, or
+     * after {@code ukehi.snapshot.entries} entries (10,000 if that is unset).
      */
     public NodeContext snapshotLogMax(final int value)
     {
@@ -1055,7 +1167,12 @@ public final class NodeContext
         SNAPSHOT_WRITE_RATE_PROP_NAME, SnapshotPolicy.WRITE_RATE_DEFAULT,
         SnapshotConfig.CHUNK_LENGTH_DEFAULT, Integer.MAX_VALUE);
 
-    /** The most bytes per second with which the node writes a snapshot. If unset, only the load limits it. */
+    /**
+     * The most bytes per second with which the node writes a snapshot. If unset, only the load limits it.
+     * <p>
+     * Within this limit, a member writes with at least 32 MiB/s plus (voters + 1) times the rate at which the log
+     * grows. It writes faster as long as entries take at most a quarter longer than usual.
+     */
     public NodeContext snapshotWriteRate(final int value)
     {
         return set(SNAPSHOT_WRITE_RATE, value);
@@ -1070,7 +1187,14 @@ public final class NodeContext
     static final Setting<Long> SNAPSHOT_RETENTION = ALL.number(
         SNAPSHOT_RETENTION_PROP_NAME, SnapshotConfig.RETENTION_DEFAULT, 1, 100);
 
-    /** The number of snapshots that the node keeps. If unset, it keeps up to three while they are short or of use. */
+    /**
+     * The number of snapshots that the node keeps. If unset, it keeps the newest one, and up to two older ones while
+     * they are short or of use.
+     * <p>
+     * By default a member keeps an older snapshot if that is shorter than four segments, if the log still has all
+     * entries after it, or if the member has no peers. A member without peers also keeps the log after its previous
+     * snapshot, so that it can start from that snapshot if the newest is damaged.
+     */
     public NodeContext snapshotRetention(final int value)
     {
         return set(SNAPSHOT_RETENTION, value);
@@ -1087,8 +1211,8 @@ public final class NodeContext
 
     /**
      * The number of log entries that the node keeps below its newest snapshot, for followers that lag slightly and so
-     * that a start can use an older snapshot. The node removes only whole segments. If unset, the snapshot's length
-     * decides.
+     * that a start can use an older snapshot. The node removes only whole segments. If unset, it keeps as much log as a
+     * sixteenth of that snapshot, and at least one segment.
      */
     public NodeContext snapshotTailEntries(final long value)
     {
@@ -1106,7 +1230,12 @@ public final class NodeContext
 
     /**
      * The most entries that a leader keeps below its newest snapshot for a follower that lags further. It must be at
-     * least a set {@code ukehi.snapshot.tail.entries}. If unset, the snapshot's length decides.
+     * least a set {@code ukehi.snapshot.tail.entries}. If unset, the leader keeps log up to the length of the snapshot
+     * for an absent member, or up to eight segments if that is more. For a member that lags but answers, it keeps up to
+     * twice as much.
+     * <p>
+     * For a member that has got a snapshot, the leader keeps all later log while that member comes closer, unless its
+     * own disk runs out.
      */
     public NodeContext snapshotLagEntries(final long value)
     {
@@ -1123,7 +1252,13 @@ public final class NodeContext
         SNAPSHOT_TRANSFER_RATE_PROP_NAME, SnapshotPolicy.TRANSFER_RATE_DEFAULT,
         SnapshotConfig.CHUNK_LENGTH_DEFAULT, Integer.MAX_VALUE);
 
-    /** The most bytes per second with which a leader sends a snapshot. If unset, only the load limits it. */
+    /**
+     * The most bytes per second with which a leader sends a snapshot to a follower, and with which a member serves a
+     * backup. If unset, only the load limits a snapshot, and a backup gets 32 MiB/s.
+     * <p>
+     * Within this limit, a leader sends a snapshot by the rule of {@link #snapshotWriteRate(int)}, but lets entries
+     * take twice as long as usual.
+     */
     public NodeContext snapshotTransferRate(final int value)
     {
         return set(SNAPSHOT_TRANSFER_RATE, value);
@@ -1137,7 +1272,15 @@ public final class NodeContext
     public static final String SESSION_LIMIT_PROP_NAME = "ukehi.session.limit";
     static final Setting<Long> SESSION_LIMIT = ALL.number(SESSION_LIMIT_PROP_NAME, 128, 1, 64 * 1024);
 
-    /** The most connected clients. Set it alike on all members, because each client connects to all of them. */
+    /**
+     * The most connected clients. Set it alike on all members, because each client connects to all of them. With
+     * security, a member keeps a few connection slots beyond this limit, so that operators can still connect.
+     * <p>
+     * There are 8 such slots, and clients with the role {@code admin} may use all of them. Other clients share 4 of
+     * them, and get one only if they are the first or second client with their name. The cluster also opens 4 sessions
+     * beyond the limit, but only for the role {@code admin}. So while all sessions are taken, another client in a spare
+     * slot can only read.
+     */
     public NodeContext sessionLimit(final int value)
     {
         return set(SESSION_LIMIT, value);
@@ -1151,7 +1294,11 @@ public final class NodeContext
     public static final String SESSION_TIMEOUT_PROP_NAME = "ukehi.session.timeout";
     static final Setting<Long> SESSION_TIMEOUT = ALL.time(SESSION_TIMEOUT_PROP_NAME, 10 * SECOND, 1, HOUR);
 
-    /** A client that is silent for this long loses its session. A value below 2 s counts as 2 s. */
+    /**
+     * A client that is silent for this long loses its session. A value below 2 s counts as 2 s. Sessions are renewed
+     * through the log, so any client may lose its session while commits take more than half of this time, or while a
+     * new leader needs that long to apply the log of its predecessor.
+     */
     public NodeContext sessionTimeoutNs(final long value)
     {
         return set(SESSION_TIMEOUT, value);
@@ -1203,8 +1350,21 @@ public final class NodeContext
         SESSION_REPLY_LENGTH_PROP_NAME, SessionLimits.DEFAULT.replyBytesLimit(), 1024, 1 << 30);
 
     /**
-     * The most bytes of replies that the node keeps for one client until the client confirms them. Above this limit,
-     * the node takes no command from that client. The limit is lower if many clients share little memory.
+     * The most bytes of replies that the node keeps for one client until the client confirms them, which a client does
+     * as it polls. Above this limit, the client's commands wait. The limit is lower if many clients share little
+     * memory.
+     * <p>
+     * The members agree on one limit for the unconfirmed replies of all clients, and exceed it by at most one reply. A
+     * session's share depends on how many sessions are open when it opens: the first session may keep an eighth of that
+     * limit, the second session a sixteenth, and the n-th session 1/(8n). A share is never less than 64 KiB, unless
+     * this setting is. With a heap of 512 MiB, the first session gets the 4 MiB of this setting's default, and the
+     * tenth gets 0.7 MiB.
+     * <p>
+     * When three quarters of the common limit are in use, the leader refuses new sessions, except those with the role
+     * {@code admin}. The last eighth is reserved for sessions whose latest replies had at most 1 KiB, and that keep
+     * less than 4 KiB. While any client is being refused, the leader stops renewing sessions that keep more than the
+     * average and confirm nothing, unless the member itself is holding their reply back. Those sessions expire, so
+     * other commands wait for about one session timeout at most.
      */
     public NodeContext sessionReplyLength(final int value)
     {
@@ -1220,8 +1380,10 @@ public final class NodeContext
     static final Setting<Boolean> IPC_INGRESS = ALL.flag(IPC_INGRESS_PROP_NAME, true);
 
     /**
-     * If true, clients that use the node's media driver may connect through {@code aeron:ipc}. The stream id is 100
-     * plus the member id.
+     * If true, clients that use the node's media driver may connect through {@code aeron:ipc}. Otherwise
+     * {@link UkehiNode#client()} reaches this member by UDP.
+     * <p>
+     * The stream id is 100 plus the member id.
      */
     public NodeContext ipcIngress(final boolean value)
     {
@@ -1237,8 +1399,9 @@ public final class NodeContext
     static final Setting<String> IPC_GROUP = ALL.text(IPC_GROUP_PROP_NAME, null);
 
     /**
-     * Names a Unix group whose users may use the member's media driver, and so reach the member by IPC. They can do all
-     * that the member can do in its cluster. If it is not set, only the member's own user may.
+     * A Unix group whose users may use the member's media driver, and so reach the member by IPC. They can do all that
+     * the member can do in its cluster. The member's user must belong to the group. If it is not set and security is
+     * off, the umask decides: with 022, only the member's own user may use the driver.
      */
     public NodeContext ipcGroup(final String value)
     {
@@ -1253,7 +1416,11 @@ public final class NodeContext
     public static final String DRIVER_MODE_PROP_NAME = "ukehi.driver.mode";
     static final Setting<DriverMode> DRIVER_MODE = ALL.choice(DRIVER_MODE_PROP_NAME, DriverMode.INVOKER);
 
-    /** Which media driver the node uses. See {@link #driverMode()} for the default. */
+    /**
+     * How the node runs its media driver. {@code INVOKER}: within the node's own thread. {@code EMBEDDED}: on a
+     * separate thread. {@code EXTERNAL}: another process runs the driver. The default becomes {@code EMBEDDED} if you
+     * choose an idle strategy other than {@code WAIT}, or if your program calls {@link UkehiNode#invoke()} itself.
+     */
     public NodeContext driverMode(final DriverMode value)
     {
         return set(DRIVER_MODE, value);
@@ -1307,8 +1474,21 @@ public final class NodeContext
     static final Setting<Idle> IDLE_STRATEGY = ALL.choice(IDLE_STRATEGY_PROP_NAME, Idle.WAIT);
 
     /**
-     * What the node does when it has no work. If this is not set it uses {@link Idle#WAIT}, but under load it first
-     * polls for a moment, if it has enough CPUs ({@link #describeLayout()}).
+     * What the node does when it has no work. {@code WAIT} sleeps until a datagram, a command or a deadline wakes the
+     * node, and suits CPUs that other programs share. {@code BACKOFF} spins, then yields, then sleeps for up to 0.1 ms,
+     * and suits a media driver with its own thread or process. {@code YIELD} suits a core that is free most of the
+     * time. {@code BUSY_SPIN} gives the lowest latency if the node has a core to itself. {@code SLEEP} sleeps for 1 ms.
+     * If this is unset, the node uses {@code WAIT}, but with enough CPUs a busy node polls before it sleeps, and may
+     * then use a whole CPU.
+     * <p>
+     * Without this setting, a busy node polls for 100 us before it sleeps. It also polls while it waits for its disk or
+     * its followers, if those waits and the gaps between them are shorter than 1 ms. It polls only if it has at least
+     * two CPUs; with several groups, it needs one CPU for each group and two more. The node logs its choice
+     * ({@link #describeLayout()}). It does not know about other nodes on the same machine, so set {@code WAIT} on
+     * shared machines.
+     * <p>
+     * {@code WAIT} behaves like {@code BACKOFF} in three cases: if the driver mode is not {@code INVOKER}, for a second
+     * after a link has opened, and while a program's own Aeron client shares the node's media driver.
      */
     public NodeContext idleStrategyName(final Idle value)
     {
@@ -1391,7 +1571,11 @@ public final class NodeContext
 
     /**
      * Turns on administration over HTTP. The value is a token of 16 characters or more, or {@code @FILE} for a file
-     * that contains it.
+     * that contains it. The member refuses a placeholder for a variable, because Ukehi expands none.
+     * <p>
+     * If the file has one line, that line is the token, even if it begins with {@code #}. In a file with several lines,
+     * those that begin with {@code #} are comments, and the rest must be one word, or Base64 in lines of 64 or 76
+     * characters.
      */
     public NodeContext httpToken(final String value)
     {
@@ -1676,8 +1860,8 @@ public final class NodeContext
     }
 
     /**
-     * The handler that receives all errors, including one that stops the node. Any thread of the node may call it. By
-     * default the node passes errors to its {@link #logger()} instead.
+     * The handler that receives all errors and warnings, including an error that stops the node. Any thread of the node
+     * may call it. By default the node passes them to its {@link #logger() logger} instead.
      */
     public NodeContext errorHandler(final ErrorHandler handler)
     {
@@ -1695,7 +1879,7 @@ public final class NodeContext
         return defaultErrorHandler != errorHandler;
     }
 
-    /** Adds a listener for changes of role and members, snapshots and failure. A node may have several. */
+    /** Adds a {@link NodeListener} for changes of role and members, snapshots and failure. A node may have several. */
     public NodeContext listener(final NodeListener listener)
     {
         listeners.add(Objects.requireNonNull(listener, "listener"));
@@ -1710,8 +1894,8 @@ public final class NodeContext
 
     /**
      * The logger for the node's events, and for its warnings and errors unless the program has set an
-     * {@link #errorHandler(ErrorHandler)}. It runs on a thread of its own. By default, and for null, it is the system's
-     * logger with the name of this package.
+     * {@link #errorHandler(ErrorHandler) errorHandler}. It runs on a thread of its own. By default, and for null, it is
+     * the {@link System.Logger} named {@code io.ukehi.node}.
      */
     public NodeContext logger(final System.Logger value)
     {

@@ -17,8 +17,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The counters of a node. Other threads of its process read them here. They are also Aeron counters, so any process
- * that maps the media driver's counters file can read them. The key of each counter holds the node's cluster, group and
- * member id.
+ * that maps the media driver's counters file can read them, as Aeron's {@code AeronStat} does. The key of each counter
+ * holds the node's cluster id (8 bytes), group id (4 bytes) and member id (4 bytes), all little-endian.
  * <p>
  * The duty-cycle thread writes changed values once in a cycle. Any thread may read them, also after the node has
  * closed.
@@ -360,8 +360,9 @@ public final class NodeCounters implements AutoCloseable
                 "ukehi_duty_cycles_late", "Duty cycles that began more than 10 ms late", value);
             case STATE_SIZE -> to.gauge("ukehi_state_size_bytes", "Bytes of the state; -1 if unknown", value);
             case STATE_LIMIT -> to.gauge("ukehi_state_limit_bytes", "Limit of the state; -1 if none", value);
-            case LEARNER_DELAY_MS -> to.gauge(
-                "ukehi_learner_delay_seconds", "Age of the oldest entry that a learner lacks", value / 1000.0);
+            case LEARNER_DELAY_MS -> to.gauge("ukehi_learner_delay_seconds",
+                "Age of the oldest entry that a learner lacks, at most the time since the leader's election",
+                value / 1000.0);
             case TIMER_COUNT -> to.gauge("ukehi_timers_pending", "Pending timers of the state machine", value);
             case TIMER_LIMIT -> to.gauge("ukehi_timers_limit", "Pending timers at which a new one is refused", value);
             case LAG_ENTRIES -> to.gauge("ukehi_lag_entries", "Entries that a member lacks while it is behind", value);

@@ -451,8 +451,8 @@ final class ServedNode implements ServedMember
         metrics.gauge("ukehi_clock_offset_seconds",
             "How far the members' clocks are ahead of cluster time", clockOffsetSeconds());
         metrics.counters("ukehi_errors", "Errors reported, by kind", "kind", parts.errorCounts());
-        metrics.counters(
-            "ukehi_messages_dropped", "Invalid messages dropped, by reason", "reason", parts.dropCounts());
+        metrics.counters("ukehi_messages_dropped",
+            "Invalid messages that were dropped before they reached Raft, by reason", "reason", parts.dropCounts());
         metrics.gauge("ukehi_command_queue_bytes",
             "Commands of the embedding program that wait for the duty cycle", parts.commands.queuedLength());
         final NodeAgent agent = parts.agent;
@@ -461,7 +461,7 @@ final class ServedNode implements ServedMember
             metrics.counters("ukehi_messages_refused", "Messages of members that Raft has refused, by reason",
                 "reason", agent.member.events.refusals.counts());
             final Configuration members = agent.member.configuration();
-            metrics.gauges("ukehi_voters", "Voters of the cluster, with its identity", "identity",
+            metrics.gauges("ukehi_voters", "Voters of the cluster; the identity tells clusters apart", "identity",
                 Map.of(hex(members.identity()), (double)members.voters().length));
             metrics.histogram("ukehi_commit_duration_seconds",
                 "Time that this leader took to commit commands", agent.commitTimes());
@@ -485,24 +485,29 @@ final class ServedNode implements ServedMember
                 "1 from 30 days before that end, or in the last quarter of a short validity period",
                 validity.isRenewalDue(Instant.now()) ? 1 : 0);
         }
-        addSpace("disk", "the data directory",
-            DirectorySpace.of(Path.of(context.dataDirectoryName())), metrics);
-        if (0 == context.streamGroup())
-        {
-            // All groups share it.
-            addSpace("shared_memory", "the media driver",
-                DirectorySpace.of(Path.of(context.aeronDirectoryName())), metrics);
-        }
+        measureSpace(metrics);
     }
 
-    private static void addSpace(
-        final String name, final String what, final DirectorySpace space, final Metrics metrics)
+    private void measureSpace(final Metrics metrics)
     {
-        if (null != space)
+        final DirectorySpace disk = DirectorySpace.of(Path.of(context.dataDirectoryName()));
+        if (null != disk)
         {
-            metrics.gauge("ukehi_" + name + "_used_bytes", "Length of the files of " + what, space.usedLength());
-            metrics.gauge("ukehi_" + name + "_free_bytes", "Free space where " + what + " is", space.freeLength());
-            metrics.gauge("ukehi_" + name + "_size_bytes", "Total space where " + what + " is", space.totalLength());
+            metrics.gauge("ukehi_disk_used_bytes", "Length of the files of the data directory", disk.usedLength());
+            metrics.gauge("ukehi_disk_free_bytes", "Free space where the data directory is", disk.freeLength());
+            metrics.gauge("ukehi_disk_size_bytes", "Total space where the data directory is", disk.totalLength());
+        }
+        // All groups share the media driver.
+        final DirectorySpace shared =
+            0 == context.streamGroup() ? DirectorySpace.of(Path.of(context.aeronDirectoryName())) : null;
+        if (null != shared)
+        {
+            metrics.gauge(
+                "ukehi_shared_memory_used_bytes", "Length of the files of the media driver", shared.usedLength());
+            metrics.gauge(
+                "ukehi_shared_memory_free_bytes", "Free space where the media driver is", shared.freeLength());
+            metrics.gauge(
+                "ukehi_shared_memory_size_bytes", "Total space where the media driver is", shared.totalLength());
         }
     }
 }

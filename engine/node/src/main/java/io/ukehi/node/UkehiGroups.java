@@ -46,6 +46,10 @@ import org.agrona.concurrent.SystemNanoClock;
  * <p>
  * If a group fails, the others go on. The program learns of it as with one node: from its error handler, from
  * {@link #failure()}, and from the member's health over HTTP. Any thread may call all methods.
+ * <p>
+ * The groups keep their data in the subdirectories {@code group-0}, {@code group-1} and so on of the data directory.
+ * A member refuses to start if one is missing. A client that connects by IPC keeps the threads of all groups awake, so
+ * use UDP unless they are busy anyway.
  */
 public final class UkehiGroups implements AutoCloseable
 {

@@ -31,6 +31,21 @@ import org.agrona.concurrent.UnsafeBuffer;
  * </pre>
  * Close the node when the process gets SIGTERM, in a shutdown hook. Then a leader hands over before it stops.
  * All methods but {@link #invoke()} may be called by any thread.
+ * <p>
+ * <b>Logs.</b> If the program sets an error handler, errors and warnings go to it and not to the logger, because most
+ * handlers log them anyway. Any thread of the node may call the handler. It cannot tell a warning from an error, but
+ * only errors count in {@code ukehi_errors_total}. With an error handler, the node logs its other events only if the
+ * program has set a logger or has configured its logging, as Spring Boot does. The JDK's logging ends when the JVM
+ * begins to exit, so the node then prints warnings and errors to the standard error, and its other events may be lost.
+ * <p>
+ * <b>The process.</b> A process may have several nodes, each with its own context. A running node keeps the process
+ * alive, unless a daemon thread has launched it or its driver is {@link DriverMode#EXTERNAL}. A node that has failed
+ * does not, even if nobody closes it: the process can end as soon as the listeners have handled the failure, or after
+ * 20 seconds. A closed node or client leaves no thread and does not keep its class loader, so a server can deploy the
+ * application again. While a node runs, it lists its locked files in system properties that begin with
+ * {@code io.ukehi.locked}, for the copies of Ukehi in other applications.
+ * <p>
+ * An exception of a {@link CommandListener} goes to the error handler, and does not stop the node.
  */
 public final class UkehiNode implements AutoCloseable
 {
@@ -77,6 +92,9 @@ public final class UkehiNode implements AutoCloseable
     /**
      * Passes a command to the node. {@link NodeContext#commandListener} is called when it has ended, unless the result
      * is negative. Only a leader accepts commands: see {@link #leaderId()}. Allocates nothing.
+     * <p>
+     * A leader that loses contact with the other members steps down, and learns the outcomes of its commands when it
+     * reaches them again. Unlike a future, a command of this method waits for that without a limit.
      *
      * @param buffer with the command, which is copied.
      * @param offset of the command in bytes.
@@ -438,6 +456,8 @@ public final class UkehiNode implements AutoCloseable
      * Any thread may call this. A node without its own thread ends in the next {@link #invoke()}. If there is none for
      * a second, or the invoking thread has ended, the closing thread does the rest. If a callback has called {@link
      * System#exit}, this returns at once, because the process ends without the callback.
+     * <p>
+     * This method waits for a running callback to return, and interrupts it after 5 seconds.
      *
      * @throws IllegalStateException if a callback of the node calls this, because it cannot wait for its own end; or if
      *                               a callback has not returned for 20 seconds. The node then ends when the callback

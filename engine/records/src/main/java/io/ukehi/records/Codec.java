@@ -38,6 +38,11 @@ public interface Codec<T>
      * <p>
      * Records may be private. On the module path, open their package to the module {@code io.ukehi}, unless they are
      * public and their package is exported.
+     * <p>
+     * A record's constructor is part of the format. It must depend only on its arguments, and never change what it
+     * accepts or makes of old bytes, in either direction. So it must not use {@link Character#isLetter(char)} and its
+     * kin, which follow the JDK's version of Unicode. If a constructor changes its arguments, several encodings give
+     * the same value.
      *
      * @throws IllegalArgumentException if the type, or a type within it, cannot be encoded. The message names its path
      *                                  and the remedy.

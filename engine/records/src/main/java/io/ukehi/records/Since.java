@@ -13,6 +13,9 @@ import java.lang.annotation.Target;
  * A new component stands at the end of its record, and older bytes give it a default: zero, false, or an empty string,
  * array, {@code Optional} or collection. The record's constructor must accept that default. {@code Instant},
  * {@code UUID}, enumerations, records and sealed interfaces have no default, so add them as an {@code Optional}.
+ * <p>
+ * The constructor should also keep the default: a client that sends another value in its place is refused below this
+ * version. Give the default its meaning in a method, such as {@code currencyOrEuro()}.
  *
  * @see io.ukehi.statemachine.StateMachine#rulesVersion()
  */

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the page about backups tells an operator to do brings the data back. */
+/** What the pages about backups and recovery tell an operator to do with a copied directory brings the data back. */
 @Tag("aeron")
 @Timeout(120)
 @Tag("long")

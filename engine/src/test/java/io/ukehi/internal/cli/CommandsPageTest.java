@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -134,20 +133,9 @@ class CommandsPageTest
     }
 
     @Test
-    void shouldListEveryCommand()
-    {
-        final Set<String> commands = new TreeSet<>(commandLine().getSubcommands().keySet());
-        commands.addAll(OTHERS);
-        commands.remove("help");
-        assertEquals(commands, Manual.rows(Manual.page("commands.md")).stream().map(List::getFirst)
-            .filter(text -> text.startsWith("ukehi ")).map(text -> text.split(" ")[1])
-            .collect(Collectors.toCollection(TreeSet::new)));
-    }
-
-    @Test
     void shouldNameTheCommandsThatEndWithTheCodeForUnknown()
     {
-        final String row = Manual.section(Manual.page("commands.md"), "Exit codes").lines()
+        final String row = Manual.section(Manual.page("reference/commands.md"), "Exit codes").lines()
             .filter(line -> line.startsWith("| " + ClusterOptions.EXIT_UNKNOWN + " |")).findFirst().orElseThrow();
         commandLine().getSubcommands().forEach((name, command) ->
         {
@@ -160,7 +148,8 @@ class CommandsPageTest
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"deploy.md", "monitoring.md", "backup.md", "upgrade.md", "troubleshooting.md"})
+    @ValueSource(strings = {
+        "deploy.md", "monitoring.md", "backup.md", "upgrade.md", "recovery.md", "troubleshooting.md"})
     void shouldShowOperatorsOnlyWhatThePackageHas(final String name)
     {
         final String page = Manual.page(name);

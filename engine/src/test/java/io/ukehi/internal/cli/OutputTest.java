@@ -35,7 +35,8 @@ class OutputTest
 {
     /** They print events, a script or what another program prints, or they are for other commands. */
     private static final Set<String> WITHOUT_RESULT = Set.of(
-        "ukehi", "node", "dev", "lock", "wal", "generate-completion", "help", "export", "replay", "bridge", "gateway");
+        "ukehi", "node", "dev", "lock", "wal", "generate-completion", "help", "export", "replay", "bridge", "gateway",
+        "relay");
 
     @TempDir
     private Path directory;

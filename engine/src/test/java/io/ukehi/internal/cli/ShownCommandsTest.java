@@ -44,7 +44,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class ShownCommandsTest
 {
     private static final Set<String> OWN_CLUSTER =
-        Set.of("bench", "simulate", "demo", "dev", "node", "load", "bridge");
+        Set.of("bench", "simulate", "demo", "dev", "node", "load", "bridge", "relay");
     private static final Pattern MEMBER = Pattern.compile("(\\d)=(new|host)\\d:9001:9101");
     private static final Pattern ENDPOINT = Pattern.compile("(\\d)=\\w+:91\\d\\d");
     private static final Pattern DIRECTORY = Pattern.compile("\\S*/(?:ukehi|node-(\\d)|ukehi-node-(\\d))");
@@ -233,9 +233,10 @@ class ShownCommandsTest
         }
         launchFounders();
 
-        // The page that changes the members comes last.
+        // The pages that change the members come last.
         final Map<String, String> pages = new TreeMap<>();
-        Manual.pages().forEach((path, page) -> pages.put(path.endsWith("membership.md") ? "~" : path.toString(), page));
+        Manual.pages().forEach((path, page) -> pages.put(
+            (path.endsWith("membership.md") || path.endsWith("recovery.md") ? "~" : "") + path, page));
         int count = 0;
         for (final String page : pages.values())
         {

@@ -54,7 +54,7 @@ class ProtocolPageTest
     @Test
     void shouldNameEveryReasonToDropAMessage()
     {
-        final String section = Manual.section(Manual.page("protocol.md"), "Dropped messages");
+        final String section = Manual.section(Manual.page("internals/protocol.md"), "Dropped messages");
         for (final DropReason reason : DropReason.values())
         {
             assertTrue(section.contains("`" + reason + "`"), reason::name);

@@ -17,13 +17,17 @@ import java.util.concurrent.TimeUnit;
  * }
  * }</pre>
  * A lease alone is a hint: a program may be paused between the check and the write for longer than any lease. The
- * resource must then refuse the write by its token; see the page "Fencing" of the manual. The lease makes sure that one
+ * resource must then refuse the write by its token; see "Fencing tokens" in the manual. The lease makes sure that one
  * program works most of the time, and the token makes sure that two never do.
  * <p>
  * The lease counts from the time before the request was sent, on this program's monotonic clock, and is a twentieth
  * shorter than the cluster's, because clocks differ. A session that expires loses its locks, so a lease counts for no
  * longer than {@code ukehi.session.timeout}. It is renewed after a third of that time. It ends at once when the client
  * is closed or learns that its session has ended. A call that times out does not end it.
+ * <p>
+ * In three cases the holder cannot learn in time that it has lost the lock: the state machine has closed the holder's
+ * session, somebody has deleted the key, or cluster time has followed a wrong wall clock after all members were down.
+ * Then only the token protects the resource.
  * <p>
  * While another program has the lock, this one reads it every 100 ms, and tries to acquire it at least once a second.
  * <p>

@@ -10,6 +10,18 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Fills a table from the rows of another one, in short steps between commands. {@link BufferTable#fillFrom} declares
  * it. Its progress is replicated state, so it continues after a restart and under a new leader. The rules of tables
  * for threads apply.
+ * <p>
+ * The fill begins at the entry that raises the state machine version, and needs no commands. It proceeds as follows:
+ * <ul>
+ * <li>A step ends after 256 rows, or once it has read and written 256 KiB. The next one follows 1 ms later at the
+ * earliest.</li>
+ * <li>A refused step, as at the limit of the state, is undone, reported, and repeated after 10 s.</li>
+ * <li>After a step that has thrown, all fills wait for the next version. Correct the visitor in that version.</li>
+ * <li>A fill also visits rows that are added ahead of it. It does not end while commands add such rows faster than it
+ * visits them.</li>
+ * <li>Several fills run one after the other, by version and then by table. Together they take one timer with the lowest
+ * free id, such as {@link Long#MIN_VALUE}. The machine can neither set nor cancel that id meanwhile.</li>
+ * </ul>
  */
 public final class BufferFill
 {

@@ -33,7 +33,8 @@ final class RefusalReports
 
     void onFill(final RefusedException refusal, final int table, final long timeNs)
     {
-        report("a step of the fill of table ", table, refusal, "The fill repeats this step until it passes", timeNs);
+        report("a step of the fill of table ", table, refusal,
+            "The fill repeats this step until it passes, so remove the cause", timeNs);
     }
 
     private void report(

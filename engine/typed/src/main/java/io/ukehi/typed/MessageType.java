@@ -53,6 +53,11 @@ public final class MessageType<M>
     /**
      * Puts the type's number before each message, so that it can share a topic or a session with other types. Call it
      * where you declare the type. It changes the bytes, so never add it to a released type, and never remove it.
+     * <p>
+     * To number a released type, declare a new type and send it in place of the old one. A derived codec of a type
+     * without a number refuses a numbered message, also in an older client, unless its type is a bare {@code double} or
+     * {@code UUID}. {@link TypedTester#checkSchema} fails if a new type lacks a number beside another such type. If two
+     * types that a reader can confuse meet on a topic or in a session, the node sends both and reports it.
      *
      * @return this.
      * @throws IllegalStateException if the machine has started.

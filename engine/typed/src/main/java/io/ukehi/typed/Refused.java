@@ -23,8 +23,9 @@ public class Refused extends RefusedException
     /**
      * Creates a refusal with the reason {@link Reason#BY_STATE_MACHINE}.
      *
-     * @param message for the caller. Like every reply, it must depend only on the command and the replicated state. So
-     *                changing its words needs a new state machine version.
+     * @param message for the caller. Like every reply, it must depend only on the command and the replicated state. If
+     *                a release changes its words without a new state machine version, the members report that their
+     *                replies differ, and go on.
      */
     public Refused(final String message)
     {

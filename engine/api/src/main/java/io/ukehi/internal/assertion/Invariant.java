@@ -24,7 +24,8 @@ public final class Invariant
         Violation(final String rule, final String values)
         {
             super("this rule is broken: \"" + rule + "\"" + values + ". The cause is a fault in the program, or in " +
-                "this machine's memory or disk");
+                "this machine's memory or disk. If a member has stopped, keep its output and a copy of its data " +
+                "directory for a bug report, check the machine, and start the member again");
         }
     }
 

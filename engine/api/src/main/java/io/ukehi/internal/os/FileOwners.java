@@ -12,6 +12,10 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
  * Tells this user's files from those that another user has planted. Anybody can create any name in a directory such
  * as {@code /tmp} or {@code /dev/shm}, so a name there proves nothing. Windows gives each user a directory of temporary
  * files, and there all files count as this user's. Any thread.
+ * <p>
+ * With this class Ukehi refuses a planted path for the directories of data, certificates and its own media drivers, for
+ * writes to an archive, for files that a command would replace, and in {@code FileFencingGuard}. Ukehi deletes only its
+ * own user's files, and follows no link while it does so.
  */
 public final class FileOwners
 {

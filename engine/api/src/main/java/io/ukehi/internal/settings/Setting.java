@@ -5,7 +5,7 @@ import java.util.function.Predicate;
 
 /**
  * The declaration of a setting. It determines how the setting is parsed, what an error message says, and the setting's
- * row in the manual.
+ * default and values in the manual's reference.
  *
  * @param property the name of its property.
  * @param fallback the default; null if there is none.

@@ -17,6 +17,9 @@ import java.util.function.BooleanSupplier;
  * </ul>
  * Two things escape this: an image of a disk that runs at the same address in the same namespace, and a new member that
  * joins a cluster of copies. Their entries do not continue those of the original, which then reports that.
+ * <p>
+ * A migration of the volume counts as a move. A pod knows its namespace only if Kubernetes mounts its service account
+ * token, as it does by default.
  */
 final class Admission
 {

@@ -33,6 +33,17 @@ import org.agrona.concurrent.UnsafeBuffer;
  *   <li>A copy of a member writes nothing ({@link Admission}).</li>
  * </ol>
  * It has no thread; a separate thread or the simulator calls {@link #doWork}.
+ * <p>
+ * If the log no longer begins with entry 1, the archive begins with the member's newest snapshot. It also gets a
+ * snapshot after a start of the member that writes it, and after an accepted difference, because the new build may be
+ * unable to apply earlier entries. It gets none while the members are known to have different states.
+ * <p>
+ * If the whole cluster loses committed entries, its log no longer continues the archive. That happens when all members
+ * go back to older copies of their data, and can happen with {@code ukehi recover-quorum}, or at a power cut with
+ * {@code ASYNC}. The members then stop archiving, and say which directory to empty. If nobody does, they later go on
+ * after a gap.
+ * <p>
+ * A member creates the archive's directory at its start, and treats a directory that vanishes later as absent.
  */
 public final class Archiver implements AutoCloseable
 {

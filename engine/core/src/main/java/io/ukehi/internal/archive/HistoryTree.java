@@ -16,6 +16,11 @@ import java.util.Set;
  * <p>
  * A new history also notes how far the others had got. One that has got no further since, and has given no sign
  * of life, is <b>given up</b>. That needs no clock, and tells a restore from a test that has run beside production.
+ * <p>
+ * If the old cluster, or a member with entries that the archive lacked, has still run beside the restored one, each
+ * moment after the branch needs {@code --cluster}, and an {@code ArchiveReader} needs the directory of one history. An
+ * operator ends that by moving the directory of the unwanted history away. A history that names no parent is a line of
+ * its own.
  */
 public final class HistoryTree
 {

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Removes what retention no longer asks for. It chooses a snapshot as the new beginning, and removes only files that
  * end at or before it. Old snapshots go first, so that an interruption leaves no span with a gap. Each step handles one
- * file or one hour, so that entries are archived in between.
+ * file or one hour, so that entries are archived in between. It acts when a snapshot is added, and every ten minutes.
  * <p>
  * A snapshot is as old as both the monotonic clocks and the wall clocks say ({@link TimesOfDay#elapsedNs}). So the time
  * for which all members were down does not count, because it may be the error of a clock.

@@ -32,7 +32,9 @@ import org.agrona.DirectBuffer;
  * </ol>
  * Entries after the last result are not protected yet. Nothing is appended or sent before all members can read it.
  * <p>
- * This class connects the parts. Duty-cycle thread; allocates only for a difference or a failure.
+ * This class connects the parts. Beside those above, {@link Digester} takes the member's digests, {@link Reports}
+ * exchanges them, {@link Recorder} appends on the leader, and {@link Trail} finds the entry at which two members have
+ * parted. Duty-cycle thread; allocates only for a difference or a failure.
  */
 public final class Checks implements EntryWatcher
 {

@@ -36,6 +36,9 @@ import io.ukehi.internal.raft.Introduction;
  * node stays in doubt until it is removed and added again, because it may have voted in a term that has had no leader
  * yet.
  * <p>
+ * If a new cluster of three loses a member while only one of the other two has entries, these two therefore
+ * cannot elect a leader, and wait for the lost member.
+ * <p>
  * <b>A cluster begins</b> with a leader whose log is empty. Its answer ends the doubt of other members with empty logs.
  * It writes its first entry when no member is in doubt, or when a majority is not and it has waited for the others
  * ({@link Bootstrap}). Otherwise the first leader could fail after its first entry, and leave so many members in doubt

@@ -24,6 +24,14 @@ import org.agrona.collections.Int2ObjectHashMap;
  * since the directory last heard it, otherwise after a timeout, which ends the whole wait. It never does so if the
  * answers are <b>required</b>: by a setting, or because the directory is known to be a copy, or is new in a cluster
  * that has begun.
+ * <p>
+ * Unless the answers are required, a voter that reports newer entries and then stays silent for two intervals between
+ * introductions (2 s) no longer counts in step 2. After five intervals of waiting, the node shows as doubtful, and
+ * reports whom it waits for.
+ * <p>
+ * A directory is known to be a copy if another member has seen a newer state of it, or if its file {@code lock} has
+ * another inode or time of creation. So it also counts as a copy if somebody deletes that file, or if the file system
+ * changes inode numbers.
  */
 final class OldCopyCheck
 {

@@ -14,6 +14,10 @@ import java.util.function.LongConsumer;
  * <p>
  * It refuses a snapshot that contains no more than is committed here, and reports it as installed. It also refuses a
  * late offer of a snapshot that is older than the one being received.
+ * <p>
+ * A received snapshot replaces the node's state. It also replaces the node's log, unless the log contains the
+ * snapshot's last entry. An interrupted transfer continues after its last valid chunk, even after a restart. A running
+ * member abandons the unfinished snapshot once its log has brought it past that snapshot.
  */
 final class SnapshotReceiver
 {

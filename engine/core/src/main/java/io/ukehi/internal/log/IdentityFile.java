@@ -62,7 +62,8 @@ public final class IdentityFile
      * implementation, which has no identity, becomes that member's.
      *
      * @param groupId  {@link #ofGroups} for a directory that only holds those of several groups.
-     * @param newLogId id for a new log; not 0.
+     * @param newLogId id for a new log; not 0. A node chooses it at random, so that the cluster can tell a member from
+     *                 its successor with the same id and an empty disk.
      * @return the id of the log.
      * @throws StorageException if it belongs to another member, or is damaged.
      */
@@ -173,7 +174,8 @@ public final class IdentityFile
         {
             throw new StorageException("the data directory belongs to member " + found.memberId() + " of group " +
                 found.groupId() + " of cluster " + found.clusterId() + ", not to member " + memberId +
-                " of group " + groupId + " of cluster " + clusterId);
+                " of group " + groupId + " of cluster " + clusterId +
+                ". Correct ukehi.data.dir, or the id that differs in the settings");
         }
     }
 

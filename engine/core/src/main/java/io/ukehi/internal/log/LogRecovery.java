@@ -38,6 +38,10 @@ import org.agrona.concurrent.NanoClock;
  * </ul>
  * Recovery first reads everything, then writes the {@link DoubtFile}, then sets files aside, then truncates the log.
  * After an interruption the next start finds the same damage, or a log that is truncated already, and the doubt.
+ * <p>
+ * After {@code LOST_FRAMES}, {@code MISSING_SEGMENT} or a destroyed trailer, the member cannot tell how many entries it
+ * has lost, so its doubt has no highest index. If the file {@code segments} has no valid copy, recovery assumes that a
+ * directory with a stored term or with snapshots has had a log.
  */
 final class LogRecovery
 {

@@ -11,7 +11,8 @@ import io.ukehi.internal.storage.StorageFile;
 
 /**
  * Removes the end of an open log, or replaces the whole log by a snapshot. Both are durable on return, and a crash at
- * any step is harmless (wal-format.md, "Truncation"). Duty-cycle thread; waits for the disk.
+ * any step is harmless: it leaves the log unchanged, only partly truncated, or with a torn tail. Duty-cycle thread;
+ * waits for the disk.
  */
 final class LogTruncation
 {

@@ -23,7 +23,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The write-ahead log. Entries are frames in segments. An append stores into memory, and the flusher reports when an
- * entry is durable. wal-format.md has the guarantees; {@link LogRecovery} does the recovery.
+ * entry is durable. The manual's internals/formats.md has the guarantees; {@link LogRecovery} does the recovery.
  * <p>
  * The duty-cycle thread calls all methods; only the {@link #flusher()} runs on its own thread. Appending and reading
  * allocate nothing. After a storage error the log is unusable.

@@ -39,6 +39,10 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  * A leader uses the table of sessions only after it has applied the first entry of its term. Then the table covers
  * everything committed before the term, and the leader counts its own proposals.
  * <p>
+ * If a client is connected, but its session has had no entry for a quarter of its timeout, the leader writes a
+ * keep-alive for it. While the client of any session is disconnected, the leader writes four ticks a second, so that
+ * the session can expire.
+ * <p>
  * Duty-cycle thread. Commands allocate nothing.
  */
 public final class SessionGate

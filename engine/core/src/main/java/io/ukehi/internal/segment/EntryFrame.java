@@ -29,7 +29,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * from a removed suffix or was written to the wrong place. Padding is not covered by the checksum and is checked to be
  * zero instead.
  * <p>
- * Static methods over a buffer; any thread. Specified in wal-format.md.
+ * Static methods over a buffer; any thread. Specified in the manual's internals/formats.md.
  */
 public final class EntryFrame
 {

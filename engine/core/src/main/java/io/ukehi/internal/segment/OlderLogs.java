@@ -10,6 +10,13 @@ import io.ukehi.internal.storage.StorageFile;
  * The member's votes are unknown. Its term begins {@link #TERM_STEP} after that of the last entry, so that no term is
  * used by both implementations on any member. Otherwise two different entries could have the same index and term, and
  * an election could not tell them apart.
+ * <p>
+ * Before the first start, an operator stops all members and compares their output of
+ * {@code ukehi wal dump DIR --entries}. If the members changed from v1 to v2 at different entries, their fencing tokens
+ * differ, and followers would refuse the leader's entries. All members then need a copy of one directory.
+ * <p>
+ * A state machine gets the commands of these formats with 0 as their cluster time, session id and correlation id.
+ * Damage in such files is repaired only at the next start, not while the node runs.
  */
 public final class OlderLogs
 {

@@ -64,7 +64,8 @@ public final class FileStorage implements Storage
             lock = LockedFile.create(directory.resolve(LOCK_FILE));
             if (null == lock)
             {
-                throw new StorageException("data directory " + directory + " is in use by another node");
+                throw new StorageException("data directory " + directory + " is in use by another node: " +
+                    "stop that node, or give each member its own ukehi.data.dir");
             }
             return new FileStorage(directory, openDirectory(directory), lock);
         }

@@ -16,8 +16,13 @@ import org.agrona.concurrent.UnsafeBuffer;
  * An access to such a page raises SIGBUS if the disk is full or fails, or if the file has become shorter. The JVM then
  * skips the access, and throws an {@link InternalError} at some later time. If the access is part of a checksum, the
  * JVM crashes instead. So no other class sees the mapping. Frames are built and read in the process's own memory, and
- * only this class can meet such a fault. The comparison cannot tell whether a page has become dirty, so a caller that
- * writes the same bytes again must {@link #bypassOnce() bypass} the mapping.
+ * only this class can meet such a fault. It compares each copy with its source, which cannot tell whether a page has
+ * become dirty. So a caller that writes the same bytes again must {@link #bypassOnce() bypass} the mapping.
+ * <p>
+ * A store into a dirty page succeeds even after the file system has shut down or become read-only. So a log without
+ * fsyncs writes a batch with a system call if it has not done so for 10 ms. With fsyncs, each page causes a page fault
+ * after each fsync. Without them the flusher takes these faults in advance, except in a reopened segment, and for pages
+ * that the kernel has written back since.
  * <p>
  * One thread at a time.
  */

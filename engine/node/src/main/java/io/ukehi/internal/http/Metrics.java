@@ -8,7 +8,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Collects the metrics of one moment. */
+/**
+ * Collects the metrics of one moment. Callers pass names, help texts and the names of labels as literals, because the
+ * manual's reference is generated from these calls.
+ */
 public final class Metrics
 {
     private static final double NS_PER_SECOND = 1e9;

@@ -20,8 +20,8 @@ final class ClientResponseChannel
     static final int MAX_LENGTH = 256;
 
     /**
-     * On IPC, nodes listen on this many streams, from the ingress stream on. Replies on one of them would reach a node
-     * instead of a client.
+     * On IPC, a node listens on the ingress stream plus its id. Replies on such a stream would reach a node instead of
+     * a client. So this many streams are refused, from the ingress stream on, which covers the ids up to 127.
      */
     static final int RESERVED_IPC_STREAMS = 128;
 

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.UUID;
 
-/** The coders of the plain types in values. The manual's page "Record format" has the table of their bytes. */
+/** The coders of the plain types in values. The manual's internals/formats.md has the table of their bytes. */
 final class PlainCoders
 {
     static final int MAX_NANOS = 999_999_999;

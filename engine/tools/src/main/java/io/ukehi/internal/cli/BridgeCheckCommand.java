@@ -29,9 +29,14 @@ import picocli.CommandLine.Spec;
 /** {@code ukehi bridge check}. As all commands, it must load without the jars of Aeron Cluster. */
 @Command(
     name = "check",
-    description = "Runs a ClusteredService on three members in this process, through snapshots, restarts and changes " +
-        "of the leader. Reports what differs between the members, and what the service uses that Ukehi lacks. Exits " +
-        "with 1 if there is a problem, and with 2 if an argument is wrong.")
+    description = {
+        "Runs a ClusteredService on three members in this process, through snapshots, restarts and changes of the " +
+            "leader. Reports what differs between the members, and what the service uses that Ukehi lacks. Exits " +
+            "with 1 if there is a problem, and with 2 if an argument is wrong.",
+        "It also exits with 1, without a report, if it could not run, for example because the gateway's port is in " +
+            "use. After Ctrl-C it compares nothing. Shutdown hooks of the service get 3 s after the report.",
+        "With --output json, isRestoreShown says whether the run shows that the snapshot restores the service. " +
+            "With --ingress, the gateway reads Aeron's properties, as \"ukehi bridge gateway\" does."})
 final class BridgeCheckCommand implements Callable<Integer>
 {
     /** Leaves time to remove the files of a check that has not ended. */
@@ -69,7 +74,8 @@ final class BridgeCheckCommand implements Callable<Integer>
 
     @Option(
         names = "--phase", paramLabel = "SECONDS", converter = SecondsConverter.class,
-        description = "With --ingress: how long a phase lasts if the client does not end. Default: ${DEFAULT-VALUE}.")
+        description = "With --ingress: how long a phase lasts from its first message, if the client does not end. " +
+            "Default: ${DEFAULT-VALUE}.")
     private int phaseSeconds = 5;
 
     @Option(

@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
  */
 @Command(
     name = "bridge",
-    description = "Serves clients of Aeron Cluster, and imports its state.",
+    description = "Checks a service of Aeron Cluster, serves its clients, and imports its state.",
     subcommands = {BridgeCommand.Gateway.class, BridgeCommand.Import.class, BridgeCheckCommand.class})
 final class BridgeCommand
 {

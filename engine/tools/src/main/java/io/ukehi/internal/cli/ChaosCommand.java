@@ -57,7 +57,8 @@ final class ChaosCommand implements Callable<Integer>
     private static final long CONNECT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
     private static final long MESSAGE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
 
-    @Option(names = "--nodes", paramLabel = "N", defaultValue = "3", description = "Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--nodes", paramLabel = "N", defaultValue = "3",
+        description = "Number of members. Default: ${DEFAULT-VALUE}.")
     private int nodes;
 
     @Option(
@@ -80,7 +81,8 @@ final class ChaosCommand implements Callable<Integer>
     @Option(names = "--history", paramLabel = "FILE", description = "Writes all operations, one JSON object a line.")
     private Path historyFile;
 
-    @Option(names = "--clients", paramLabel = "N", defaultValue = "8", description = "Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--clients", paramLabel = "N", defaultValue = "8",
+        description = "Number of clients. Default: ${DEFAULT-VALUE}.")
     private int clientCount;
 
     @Option(

@@ -18,7 +18,7 @@ final class ConfigOption
     @Option(
         names = {"-c", "--config"},
         paramLabel = "FILE",
-        description = "The member's settings, as in src/main/dist/node.properties. Default: the file in " +
+        description = "The member's settings, as in the sample node.properties. Default: the file in " +
             "UKEHI_CONFIG, unless a property or the environment names the members.")
     private Path given;
 

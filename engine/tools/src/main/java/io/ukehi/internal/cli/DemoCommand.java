@@ -34,8 +34,10 @@ import picocli.CommandLine.Option;
 /** {@code ukehi demo}: kills the leader of three processes under load, and checks that nothing was lost. */
 @Command(
     name = "demo",
-    description = "Runs a cluster of three processes under load, kills its leader in the middle, and checks that " +
-        "no acknowledged write is lost. Exits with 0 only if none is.")
+    description = {
+        "Runs a cluster of three processes under load, kills its leader in the middle, and checks that no " +
+            "acknowledged write is lost. Exits with 0 only if none is.",
+        "It prints the latency with one write in flight, under load, and from the kill on."})
 final class DemoCommand implements Callable<Integer>, LoadObserver
 {
     private static final int SIZE = 3;

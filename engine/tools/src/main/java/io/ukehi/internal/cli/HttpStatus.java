@@ -155,7 +155,10 @@ final class HttpStatus
         return any.isPresent();
     }
 
-    /** As the endpoint prints it. */
+    /**
+     * As the endpoint prints it. The fields are the components of {@link MemberStatus} and of its records.
+     * {@code rulesVersionHeld} is 0 or 1, and an unknown state machine version is -1.
+     */
     static Map<String, Object> object(final MemberStatus member)
     {
         final MemberSnapshots snapshots = member.snapshots();

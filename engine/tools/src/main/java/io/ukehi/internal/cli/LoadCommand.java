@@ -56,8 +56,8 @@ final class LoadCommand implements Callable<Integer>
     @Option(
         names = "--store",
         description = "The members run the built-in store. The load uses only keys of its own under " + LoadKeys.ROOT +
-            ", and removes them. It slows other clients, subscribers of the log get its puts, and these displace " +
-            "the changes that are kept for watches.")
+            ", and removes them, even after Ctrl-C. It slows other clients, subscribers of the log get its puts, " +
+            "and these displace the changes that are kept for watches.")
     private boolean isStore;
 
     @Option(

@@ -26,9 +26,13 @@ import picocli.CommandLine.Parameters;
 /** {@code ukehi lock NAME -- COMMAND ARGUMENT...}. */
 @Command(
     name = "lock",
-    description = "Runs a command while it holds a lock, with the fencing token in the variable UKEHI_TOKEN. Exits " +
-        "with the command's exit code, with 1 if the lock was not free in time, and with 3 if the lock was lost and " +
-        "the command was ended.")
+    description = {
+        "Runs a command while it holds a lock, with the fencing token in the variable UKEHI_TOKEN. Exits with the " +
+            "command's exit code, with 1 if the lock was not free in time, and with 3 if the lock was lost and the " +
+            "command was ended.",
+        "If ukehi gets SIGTERM or Ctrl-C, or loses the lock, it sends SIGTERM to the command's processes. It sends " +
+            "SIGKILL after 5 s, or just before the lease ends if that is sooner. On Linux the processes also end if " +
+            "ukehi itself is killed."})
 final class LockCommand implements Callable<Integer>
 {
     static final String TOKEN_VARIABLE = "UKEHI_TOKEN";

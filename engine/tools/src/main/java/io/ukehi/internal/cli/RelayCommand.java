@@ -61,14 +61,14 @@ final class RelayCommand implements Callable<Integer>
     private Path directory;
 
     @Option(names = "--external-driver",
-        description = "Use the media driver that runs in that directory, and launch none.")
+        description = "Uses the media driver that runs in that directory, and launches none.")
     private boolean isDriverExternal;
 
     @Option(names = "--stream", paramLabel = "ID",
         description = "The stream of the program's requests. Replies have the next id. Default: ${DEFAULT-VALUE}.")
     private int streamId = 9001;
 
-    @Option(names = "--never-sleep", description = "Poll all the time. Otherwise an idle relay sleeps for up to 1 ms.")
+    @Option(names = "--never-sleep", description = "Polls all the time. Otherwise an idle relay sleeps for up to 1 ms.")
     private boolean isNeverSleeping;
 
     @Mixin

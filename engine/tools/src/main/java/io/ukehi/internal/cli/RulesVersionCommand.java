@@ -15,9 +15,12 @@ import picocli.CommandLine.Spec;
 /** {@code ukehi rules-version hold|raise [VERSION]|auto}. */
 @Command(
     name = "rules-version",
-    description = "Holds or raises the state machine version, which \"ukehi status\" shows. It acts on each group " +
-        "if there are several, and waits until the change is committed. Exit code 1 if a group refuses or does not " +
-        "answer.")
+    description = {
+        "Holds or raises the state machine version, which \"ukehi status\" shows. It acts on each group if there are " +
+            "several, and waits until the change is committed. Exit code 1 if a group refuses or does not answer.",
+        "With security it needs the role admin. The leader learns the versions of a restarted member only when the " +
+            "old process has been silent for 2.5 s. So auto, and a request that the leader would refuse, wait up to " +
+            "4 s for such a member."})
 final class RulesVersionCommand extends ClusterCommand
 {
     enum Action
@@ -32,8 +35,11 @@ final class RulesVersionCommand extends ClusterCommand
         index = "0",
         paramLabel = "ACTION",
         description = {
-            "hold: keeps the version in force, so that members can go back to the earlier program.",
-            "raise: raises the version, which cannot be undone. A hold stays.",
+            "hold: keeps the version in force, so that members can go back to the earlier program. The hold lasts " +
+                "through restarts, restores and the recovery of a quorum. The leader refuses it until all members " +
+                "have run at the same time, with a release of Ukehi that has holds.",
+            "raise: raises the version, which cannot be undone. A hold stays. The leader refuses it if a member is " +
+                "absent or does not know the version, or if a higher version is in force.",
             "auto: ends the hold. The version rises as soon as all members know a higher one."})
     private Action action;
 

@@ -29,11 +29,19 @@ import picocli.CommandLine.Option;
 /** {@code ukehi status}: asks each member for its status, whether it leads or not. */
 @Command(
     name = "status",
-    description = "Prints the status of each member, in each group if there are several. Exit code 1 if there is no " +
-        "leader, a member does not answer or its certificate has expired, a voter has long been cut off or has lost " +
-        "its data, a listed node was never added or has been removed, the members' states differ, a member waits at " +
-        "a failed entry, or members belong to different clusters, or to another one than " +
-        "ukehi.client.cluster.identity names.")
+    description = {
+        "Prints the status of each member and the last check that it has passed, in each group if there are " +
+            "several. Exit code 1 if there is no leader, a member does not answer or its certificate has expired, a " +
+            "voter has long been cut off or has lost its data, a listed node was never added or has been removed, " +
+            "the members' states differ, a member waits at a failed entry, or members belong to different clusters, " +
+            "or to another one than ukehi.client.cluster.identity names.",
+        "If the cluster has request keys and the command reaches the leader's HTTP port, it also prints how many " +
+            "new keys a second the cluster can take without reaching their limit.",
+        "With --output json, the fields of each member include upToDateVoters, spareVoters and cutOffId (0 except " +
+            "at the leader); rulesVersion, lowestRulesVersion and highestRulesVersion (-1 if unknown); " +
+            "rulesVersionHeld (0 or 1); checkedIndex, differentIndex and undecidedIndex; lagEntries and " +
+            "catchUpSeconds (-1 while the member does not come closer). A member with security that answers HTTP " +
+            "also has certificateEnd and isCertificateRefused. Remarks go to standard error."})
 final class StatusCommand extends ClusterCommand
 {
     private static final double MIB = 1 << 20;

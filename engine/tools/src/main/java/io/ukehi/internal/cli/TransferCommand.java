@@ -9,10 +9,12 @@ import picocli.CommandLine.Parameters;
 /** {@code ukehi transfer MEMBER}: hands leadership over. */
 @Command(
     name = "transfer",
-    description = "Hands leadership to a member and waits until it leads. Exit code 1 if it does not.")
+    description = {
+        "Hands leadership to a member and waits until it leads. Exit code 1 if it does not.",
+        "A transfer to the present leader succeeds."})
 final class TransferCommand extends ClusterCommand
 {
-    @Parameters(index = "0", paramLabel = "MEMBER")
+    @Parameters(index = "0", paramLabel = "MEMBER", description = "The id of the member.")
     private int target;
 
     @Override

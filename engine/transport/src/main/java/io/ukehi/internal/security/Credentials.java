@@ -51,7 +51,12 @@ import javax.net.ssl.X509ExtendedTrustManager;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-/** The files of a security directory at one moment: who this process is, and whom it admits. Immutable. */
+/**
+ * The files of a security directory at one moment: who this process is, and whom it admits. Immutable.
+ * <p>
+ * {@code tls.crt} and {@code tls.key} may be the same file, with both the key and the certificates. An expired root CA
+ * in {@code ca.crt} is reported, but keeps working.
+ */
 public final class Credentials
 {
     public static final String CERTIFICATE_FILE = "tls.crt";
@@ -446,7 +451,8 @@ public final class Credentials
             {
                 if (null == rule.role)
                 {
-                    throw refusal(certificate, "is refused by the file " + ROLES_FILE);
+                    throw refusal(certificate, "is refused by the file " + ROLES_FILE + ": give it a role there, " +
+                        "or use another certificate");
                 }
                 return new ClientIdentity(name, rule.role);
             }

@@ -162,7 +162,8 @@ public final class KeyLink
         // The alert of TLS does not say what is wrong with a certificate, and a reset may overtake it.
         final String ownFault = isConnected ? keyring.credentials.ownFault() : null;
         final String problem = "no keys from " + nameOf(address) + " (TCP): " + (null != ownFault ? ownFault :
-            TlsFailures.reasonOf(failure) + (!isConnected ? ". It may be down, or without security" :
+            TlsFailures.reasonOf(failure) + (!isConnected ? ". It may be down, or without security. Check that it " +
+            "runs, and that its ports are open for TCP as well as UDP" :
             TlsFailures.isBreak(failure) ? ". It may be without security, or its " + Credentials.CA_FILE + " may " +
             "lack the CA of this process's certificate. Its log may say more" : ". Its log may say more"));
         problems.put(address, problem);

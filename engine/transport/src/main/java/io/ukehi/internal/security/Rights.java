@@ -19,6 +19,13 @@ import java.util.stream.Collectors;
  * <p>
  * A member tells a client that it has lost a right by dropping the client's keys. Every client with security then asks
  * for new keys, and the member's answer contains the role.
+ * <p>
+ * So a running client that the file refuses, or lowers to the role read, gets no answers for two seconds, and then
+ * learns the reason. Its commands in flight end with an unknown outcome, and its new commands fail at once. If the file
+ * has changed on only some members, the client keeps working, and names those members when a call times out. When the
+ * file allows it again, the client regains its rights without a restart. A writer that is lowered to read keeps its
+ * session alive; with the role none the session times out. An administrator that is lowered loses its rights at once,
+ * also in an open session.
  */
 public final class Rights
 {

@@ -51,7 +51,7 @@ class DatagramKeyTest
     @Test
     void shouldSealTheExampleOfTheManual() throws IOException
     {
-        final String page = Files.readString(Repository.ROOT.resolve("src/site/markdown/security.md"));
+        final String page = Files.readString(Repository.ROOT.resolve("src/site/markdown/internals/protocol.md"));
         assertEquals(
             Pattern.compile("(?m)^\\|[^|]+\\| `([0-9a-f]+)` \\|$").matcher(page).results().map(row -> row.group(1))
                 .collect(Collectors.joining()),

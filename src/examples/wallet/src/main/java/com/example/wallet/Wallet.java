@@ -46,7 +46,7 @@ class Wallet extends TypedMachine<Wallet.Command, Wallet.Query, Wallet.Result>
             }
             case Hold c ->
             {
-                final long holdId = versionInForce() < 1 ? context.index() : context.newUniqueId();
+                final long holdId = context.newUniqueId();
                 context.schedule(holdId, Duration.ofMillis(within(c.ttlMs(), MAX_TTL_MS)));
                 holds.put(holdId, c);
                 change(existing(c.account()), -within(c.amount(), MAX_AMOUNT), c.amount());
@@ -76,13 +76,6 @@ class Wallet extends TypedMachine<Wallet.Command, Wallet.Query, Wallet.Result>
     protected boolean failsAlone()
     {
         return true;
-    }
-
-    /** Version 1 has changed the ids of holds. */
-    @Override
-    protected int logicVersion()
-    {
-        return 1;
     }
 
     private Result release(final long holdId, final String to, final Context context)

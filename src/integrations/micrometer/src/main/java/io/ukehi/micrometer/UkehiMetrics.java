@@ -27,7 +27,8 @@ import java.util.concurrent.TimeUnit;
  * </pre>
  * A registry for Prometheus then has the names, labels and buckets of the node's route {@code /metrics}, so Ukehi's
  * alerts and dashboard work with it. In Micrometer the names have dots, such as {@code ukehi.commit.index}. Other
- * registries get the count and the total time of each histogram, without its buckets.
+ * registries get the count and the total time of each histogram, without its buckets. Micrometer's filters do not see
+ * the histograms of a registry for Prometheus by their names.
  * <p>
  * Series come and go while a node runs, and a daemon thread registers and removes them every two seconds. It removes
  * them all at {@link #close()}. Any thread may call the methods.

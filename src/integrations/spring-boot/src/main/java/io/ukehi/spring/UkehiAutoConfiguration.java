@@ -35,6 +35,29 @@ import org.springframework.core.env.Environment;
  * <p>
  * Spring closes the node when it destroys the beans. That is after the web server's graceful shutdown, and after the
  * beans that use the node or its client.
+ * <p>
+ * <b>Beans.</b> If the program declares an {@code AsyncClient} or a {@code TypedClient}, the starter offers no
+ * {@code TypedClient}. The node supplies the endpoints, cluster, media driver and security of the starter's client. The
+ * node is created after its listeners, so a {@code NodeListener} that calls it injects
+ * {@code ObjectProvider<UkehiNode>}. If an aspect puts a proxy around a machine with tables, the node uses the machine
+ * itself, and the aspect does not run. The health indicator is {@code UP} if the member is ready,
+ * {@code OUT_OF_SERVICE} with the reason if it is not, and {@code DOWN} if it has stopped or hangs. An unknown system
+ * property or environment variable is only a warning, but any other unknown key stops the start.
+ * <p>
+ * <b>HTTP.</b> The messages of the client name hosts and settings, so the customer does not get them. For the statuses
+ * from 500 on, the starter logs one of them each second at most, under {@code io.ukehi.spring}. A query that throws,
+ * and a value that cannot be encoded, end with Spring's own status 500. Any bean with the name
+ * {@code ukehiHttpProblems} turns the starter's responses off.
+ * <p>
+ * <b>Tests.</b> In a {@code @SpringBootTest}, the node is a new cluster of one member, with free ports, no HTTP
+ * endpoint, no archive, and a temporary data directory that is deleted when the context closes. These values replace
+ * those of files and of the environment. What a test sets in {@code properties}, in {@code args} or with
+ * {@code @DynamicPropertySource} wins over them. Only Spring's test framework triggers this, so no setting or profile
+ * can do it to a running service.
+ * <p>
+ * <b>Class data sharing.</b> Spring's training run, {@code -Dspring.context.exit=onRefresh}, gets a temporary cluster
+ * of one member without security, regardless of settings and customizers. The starter refuses
+ * {@code spring.context.checkpoint=onRefresh}, because a checkpoint cannot hold a member's files and sockets.
  */
 @AutoConfiguration
 @ConditionalOnBean(StateMachine.class)

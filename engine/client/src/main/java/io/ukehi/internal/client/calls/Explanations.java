@@ -83,7 +83,8 @@ public final class Explanations
         if (ResultCodes.MESSAGE_TOO_LARGE == result)
         {
             return exceptions.rejected(ReplyCode.REJECTED_TOO_LARGE,
-                "a command of " + length + " bytes is longer than " + core.maxCommandLength());
+                "a command of " + length + " bytes is longer than " + core.maxCommandLength() + ": split it, or " +
+                "raise ukehi.max.command.length on all members and ukehi.client.max.command.length on the client");
         }
         return ResultCodes.NAME_LOST == result ? nameLost() : ResultCodes.UNSUPPORTED == result ? unsupported() : null;
     }

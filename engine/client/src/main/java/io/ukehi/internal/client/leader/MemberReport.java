@@ -106,7 +106,8 @@ public final class MemberReport
             case OK -> "leads, but could not act in time: it needs a majority of the members";
             case REDIRECT -> "runs, but does not lead";
             case RECOVERING -> "runs, but is still replaying its log";
-            case SESSION_LIMIT -> "has as many clients as it may (ukehi.session.limit)";
+            case SESSION_LIMIT ->
+                "has as many clients as it may (ukehi.session.limit): close unused clients, or raise that limit";
             case NOT_BEGUN -> "runs, but belongs to no cluster yet";
             default -> "answered " + code;
         };

@@ -56,7 +56,7 @@ public final class LinkErrors implements ErrorHandler
         else if (isUnresolved)
         {
             errors.onError(new IllegalStateException("the host name in " + kind + " is not known. It is looked up " +
-                "again until it is", error));
+                "again until it is. If this lasts, correct the name in the settings or in DNS", error));
         }
         else if (text.contains(STREAM_LIMIT))
         {

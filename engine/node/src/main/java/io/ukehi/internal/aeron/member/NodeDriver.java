@@ -203,7 +203,8 @@ public final class NodeDriver implements AutoCloseable
         {
             if (timeout.isOver())
             {
-                throw new NetworkException(noDriver, null);
+                throw new NetworkException(
+                    noDriver + ". Start the external driver first, or set ukehi.driver.mode=EMBEDDED", null);
             }
             LockSupport.parkNanos(EXTERNAL_POLL_NS);
         }
@@ -313,7 +314,8 @@ public final class NodeDriver implements AutoCloseable
         }
         if (++attempts >= MAX_ATTEMPTS)
         {
-            throw null == failure ? new NetworkException("no media driver runs in " + directoryName, null) : failure;
+            throw null != failure ? failure : new NetworkException("no media driver runs in " + directoryName +
+                ". Start the member again, and first its driver if that is external", null);
         }
         return 0;
     }

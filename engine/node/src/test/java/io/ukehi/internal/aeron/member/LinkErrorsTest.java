@@ -31,7 +31,8 @@ class LinkErrorsTest
                 "ERROR - unresolved - endpoint=node-2:9001, errorCodeValue=9, correlationId=" + i));
         }
         assertEquals(
-            List.of("the host name in node-2:9001 is not known. It is looked up again until it is"), told);
+            List.of("the host name in node-2:9001 is not known. It is looked up again until it is. If this lasts, " +
+            "correct the name in the settings or in DNS"), told);
         assertEquals(1200, log.count());
     }
 

@@ -153,7 +153,8 @@ class NodeDriverTest
         }
         nowNs += NodeDriver.ATTEMPT_INTERVAL_NS;
         final NetworkException thrown = assertThrows(NetworkException.class, () -> aeron.doWork(nowNs));
-        assertEquals("no media driver runs in " + directory.resolve("driver"), thrown.getMessage());
+        assertEquals("no media driver runs in " + directory.resolve("driver") +
+            ". Start the member again, and first its driver if that is external", thrown.getMessage());
     }
 
     @Tag("long")

@@ -5,6 +5,7 @@ import java.util.Set;
 /**
  * Takes the place of {@code System} where a checked service calls {@code exit}. That call would end the check, and with
  * the service's exit code. It is public because the service's classes have a loader of their own.
+ * The check cannot catch {@code Runtime.halt}.
  */
 public final class ExitTrap
 {

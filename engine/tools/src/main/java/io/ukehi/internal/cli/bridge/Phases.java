@@ -7,7 +7,22 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.agrona.CloseHelper;
 
-/** The story of a check: what happens to the members, and when the clients work. */
+/**
+ * The story of a check: what happens to the members, and when the clients work. Members 1 and 3 never load the snapshot
+ * that the check takes, so they show what the service should do. Messages arrive in each of the first six phases.
+ * <ol>
+ *   <li>Member 3 leads.</li>
+ *   <li>Member 2 takes a snapshot. The clients work before and after it.</li>
+ *   <li>Member 2 starts again, from its snapshot.</li>
+ *   <li>Member 2 leads.</li>
+ *   <li>Member 2 stops, and member 3 leads.</li>
+ *   <li>All members and the gateway stop, and start again. While members 1 and 3 replay the log, the check tells their
+ *   services that they lead where another member has led. So it can also compare answers that only a leader sends.</li>
+ *   <li>The leader changes once more.</li>
+ * </ol>
+ * In the phases 4, 6 and 7, all services also write a snapshot at the same position, only for comparison. Members stop
+ * cleanly. They ignore the variables {@code UKEHI_*} and the properties {@code ukehi.*}.
+ */
 final class Phases
 {
     static final int COUNT = 7;

@@ -33,14 +33,17 @@ enum Verdict
         "in the context that you give to the ServiceBridge"),
     RESTORE_NOT_SHOWN(false, "Leave automatic snapshots off until a run shows the restore"),
     ONLY_AS_LEADER(false, "That is allowed, but answers in flight are lost with the leader, and clients must recover " +
-        "at onNewLeader. Keep the gateway's default, and do not use --hide-leader-changes"),
+        "at onNewLeader. Keep the gateway's default, and do not use --hide-leader-changes. A follower writes the " +
+        "check's snapshot, so these messages cannot show whether onTakeSnapshot changes the state: check that " +
+        "yourself"),
     LEADERS_DIFFER(false, "That is allowed, because only the leader sends these messages. But they cannot show " +
         "whether the snapshot is whole. Let them depend only on the events to have that checked"),
     IGNORES_SESSIONS(false, "If the service keeps nothing for each session, change nothing. If it keeps something, " +
         "such as a list of sessions, rebuild that in onStart from cluster.clientSessions(). Until then, do not use " +
         "ServiceBridge.keepSessions()"),
     LEADER_DECIDES(false, "That works as on Aeron Cluster: the leader decides, and what is pending is lost with it. " +
-        "Let a new leader make up for it in onNewLeadershipTermEvent"),
+        "Let a new leader make up for it in onNewLeadershipTermEvent. It is also allowed that a restored member " +
+        "sets or cancels further timers"),
     MESSAGE_ORDER(false, "Each session gets the same messages. Use a fixed order before you use the gateway's " +
         "--hide-leader-changes, which needs the same order on all members"),
     WARNING(false, "A member goes on after a warning. See whether its cause would arise in production"),

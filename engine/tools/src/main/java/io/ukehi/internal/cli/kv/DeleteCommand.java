@@ -35,8 +35,8 @@ public final class DeleteCommand extends ClusterCommand
 
     @Option(
         names = "--prefix",
-        description = "Removes all keys that begin with KEY, except locks. It takes several steps, and you may " +
-            "repeat it after a failure.")
+        description = "Removes all keys that begin with KEY, except locks and keys that are written while it " +
+            "runs. It takes several steps, and you may repeat it after a failure.")
     private boolean isPrefix;
 
     @Option(names = "--all", description = "Removes all keys in the same way. Takes no KEY.")

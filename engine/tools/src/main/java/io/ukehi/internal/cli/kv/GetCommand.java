@@ -39,13 +39,17 @@ public final class GetCommand extends ClusterCommand
         names = "--max-lag",
         paramLabel = "TIME",
         description = "With stale: greatest age of the value, as in 100ms, or any. Default: 1s; without a leader any " +
-            "age, with a warning.")
+            "age, with a warning. If you name an age, the command fails instead of printing an older value.")
     private String maxLag;
 
-    @Option(names = "--raw", description = "Prints the value's bytes without a line end.")
+    @Option(
+        names = "--raw",
+        description = "Prints the value's bytes without a line end, and escapes no control characters on a terminal.")
     private boolean isRaw;
 
-    @Option(names = "--ttl", description = "Prints when the key expires instead of the value, as in 25s, or never.")
+    @Option(
+        names = "--ttl",
+        description = "Prints the key's remaining time by the cluster's clock instead of the value: 25s, or never.")
     private boolean isTtl;
 
     @Parameters(index = "0", paramLabel = "KEY")

@@ -34,8 +34,8 @@ final class ImportReader
         Set.of("key", "keyBase64", "value", "valueBase64", "ttlMs", "version", "lock");
     private static final Set<String> FOREIGN_TIME_LIMITS = Set.of("ttl", "pttl", "expireat", "expiration");
     private static final int MAX_NAMED_FIELDS = 20;
-    private static final String CONVERT = ". Convert the file with jq: see \"Import\" in the manual's page of " +
-        "commands";
+    private static final String CONVERT = ". Convert the file with jq: see \"Import\" in the manual's page " +
+        "\"The key-value store\"";
     private static final String CONVERT_OR_REMOVE =
         CONVERT + ". If the entries are right as they are, remove that name";
 

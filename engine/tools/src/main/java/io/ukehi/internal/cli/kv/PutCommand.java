@@ -16,7 +16,8 @@ import picocli.CommandLine.Parameters;
 /** {@code ukehi put KEY VALUE}. */
 @Command(
     name = "put",
-    description = "Stores a value under a key. Exit code 1 if it is not stored, 4 if that is unknown.")
+    description = "Stores a value under a key, but does not replace a lock. Exit code 1 if it is not stored, 4 if " +
+        "that is unknown.")
 public final class PutCommand extends ClusterCommand
 {
     @Parameters(index = "0", paramLabel = "KEY")
@@ -26,7 +27,8 @@ public final class PutCommand extends ClusterCommand
     private String value;
 
     @Option(names = "--ttl", paramLabel = "TIME", converter = TtlConverter.class,
-        description = "Removes the key after this time: a number with ms, s, m, h or d.")
+        description = "Removes the key after this time: a number with ms, s, m, h or d. Storing the key again " +
+            "without --ttl cancels the expiry.")
     private Long ttlNs;
 
     /** Creates the command with only its arguments, and no options. */

@@ -73,8 +73,8 @@ public final class LoadRun
     @Option(
         names = "--at",
         paramLabel = "TIME",
-        description = "Warms up until this time, so that several clients measure together: 14:30:00 in this " +
-            "machine's time zone, or seconds since 1970 as from \"date +%%s\".")
+        description = "Warms up until this time, so that several clients with synchronised clocks measure " +
+            "together: 14:30:00 in this machine's time zone, or seconds since 1970 as from \"date +%%s\".")
     private String at;
 
     @Mixin

@@ -23,9 +23,11 @@ import picocli.CommandLine.Parameters;
 /** {@code ukehi archive DIR}: verifies an archive, and prints the spans that it covers. */
 @Command(
     name = "archive",
-    description = "Verifies every file of an archive, and prints the tree of its histories with the entries and " +
-        "times that they cover. Exit code 1 if a file is damaged or entries are missing. Members may be writing " +
-        "to the archive meanwhile.")
+    description = {
+        "Verifies every file of an archive, and prints the tree of its histories with the entries and times " +
+            "that they cover. Exit code 1 if a file is damaged or entries are missing. Members may be writing to " +
+            "the archive meanwhile.",
+        "You may delete the files of a removed member whose names begin with \"draft-\"."})
 public final class ArchiveCommand implements Callable<Integer>
 {
     private static final int INDENT = 4;

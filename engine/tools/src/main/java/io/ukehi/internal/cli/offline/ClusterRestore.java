@@ -41,6 +41,7 @@ public record ClusterRestore(List<GroupRestore> groups, Configuration configurat
     /**
      * The number of terms that a restore skips. The old cluster had elections after the backup, and its fencing tokens
      * begin with their terms. The tokens of the new cluster must be higher, so that a protected resource accepts them.
+     * A token has 32 bits for the term, so a cluster's data can be restored only about 4,000 times in a row.
      */
     static final long SKIPPED_TERMS = Terms.SKIPPED;
 

@@ -31,10 +31,16 @@ import picocli.CommandLine.Parameters;
 /** {@code ukehi replay PATH}: what a state machine does with the entries that a cluster has recorded. */
 @Command(
     name = "replay",
-    description = "Runs an archive, a backup or a stopped member's data directory through a state machine, and " +
-        "prints each command and timer as a line of JSON. Without --jar and --machine, the state machine is the " +
-        "built-in store. Changes nothing. Exit code 1 if the state machine departs from the recorded checks, or a " +
-        "file is damaged or missing.")
+    description = {
+        "Runs an archive, a backup or a stopped member's data directory through a state machine, and prints " +
+            "each command and timer as a line of JSON. Without --jar and --machine, the state machine is the " +
+            "built-in store. Changes nothing. Exit code 1 if the state machine departs from the recorded checks, " +
+            "or a file is damaged or missing.",
+        "In a line, \"sender\" is the name of a sender or the name in a certificate. \"time\" is the time of " +
+            "day, accurate to a tenth of a second, and a line also has \"clusterTime\" if that differs. Bytes that " +
+            "are not decoded appear as text if they are UTF-8, and otherwise in an object with the field \"base64\".",
+        "A plain \"ukehi put\" sends a cas, and a second one if the key exists, so an overwrite shows as a refused " +
+            "and an applied command. For a large state, give the replay more memory with UKEHI_JAVA_OPTS."})
 public final class ReplayCommand implements Callable<Integer>
 {
     /** Lines between two looks whether anybody still reads them. */
@@ -48,17 +54,20 @@ public final class ReplayCommand implements Callable<Integer>
     @Option(
         names = "--from",
         paramLabel = "MOMENT",
-        description = "The first entry: an index, or a time such as 14:01 or \"2030-01-08 14:01:30+02:00\".")
+        description = "The first entry: an index, a time such as 14:01 or \"2030-01-08 14:01:30+02:00\", " +
+            "or a whole day. If a time with its day lies beyond an end of the archive, the command says so and takes " +
+            "that end.")
     private String from;
 
-    @Option(names = "--to", paramLabel = "MOMENT", description = "The last entry. Default: latest.")
+    @Option(names = "--to", paramLabel = "MOMENT", description = "The last entry, as with --from. Default: latest.")
     private String to = "latest";
 
     @Option(
         names = "--key",
         paramLabel = "TEXT",
-        description = "Prints only what changes a row whose key is this text or has it as a word, and the " +
-            "commands that name it and change no row.")
+        description = "Prints only what changes a row whose key is this text or has it as a component or a word " +
+            "(4711 in order/4711), and the commands that name it and change no row. Of a command with more than " +
+            "1,000 rows, \"otherRows\" only counts those that do not match.")
     private String key;
 
     @Option(

@@ -23,10 +23,13 @@ import picocli.CommandLine.Parameters;
 /** {@code ukehi restore PATH --members LIST}: the data directories of a new cluster, from a backup or an archive. */
 @Command(
     name = "restore",
-    description = "Makes data directories of a new cluster from a backup, or from a moment of an archive. Start its " +
-        "members on them as usual, with the same list. Members of the old cluster cannot join. Changes nothing if " +
-        "a file is damaged, the list is wrong or a directory is not empty. With --jar or --machine, it first " +
-        "proves that your build reaches the state.")
+    description = {
+        "Makes data directories of a new cluster from a backup, or from a moment of an archive. Start its " +
+            "members on them as usual, with the same list. Members of the old cluster cannot join. Changes nothing " +
+            "if a file is damaged, the list is wrong or a directory is not empty. With --jar or --machine, it " +
+            "first proves that your build reaches the state.",
+        "It takes an older snapshot of an archive if the nearest is damaged. You may restore further members " +
+            "after the first have started."})
 public final class RestoreCommand implements Callable<Integer>
 {
     private static final int HEX = 16;

@@ -8,7 +8,9 @@ import picocli.CommandLine.Mixin;
 /** {@code ukehi wal convert DIR TARGET}: copies a directory of older formats to a native one. */
 @Command(
     name = "convert",
-    description = "Copies a log, in any format, to a new directory on which a node can start. Refuses a damaged one.")
+    description = {
+        "Copies a log, in any format, to a new directory on which a node can start. Refuses a damaged one.",
+        "With --policy truncate or alert, it accepts a damaged log."})
 final class WalConvertCommand implements Callable<Integer>
 {
     @Mixin

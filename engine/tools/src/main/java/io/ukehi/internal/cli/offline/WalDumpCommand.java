@@ -48,7 +48,7 @@ final class WalDumpCommand implements Callable<Integer>
     /** One of them, or neither. */
     static final class Form
     {
-        @Option(names = "--json", description = "A JSON object a line, the payload in base 64.")
+        @Option(names = "--json", description = "A JSON object a line, with types as numbers and payloads in base 64.")
         private boolean isJson;
 
         @Option(names = "--entries",

@@ -14,8 +14,11 @@ import picocli.CommandLine.Mixin;
 /** {@code ukehi wal salvage DIR TARGET}: copies the intact entries up to the first damage. */
 @Command(
     name = "salvage",
-    description = "Copies the entries before the first damage of a log to a new directory, and reports what it " +
-        "left out, also in TARGET/" + WalSalvageCommand.REPORT_FILE + ".")
+    description = {
+        "Copies the entries before the first damage of a log to a new directory, and reports what it " +
+            "left out, also in TARGET/" + WalSalvageCommand.REPORT_FILE + ".",
+        "TARGET also gets the newest intact snapshot, unless the log is whole from its first entry. If the " +
+            "command creates TARGET, other users cannot read it."})
 final class WalSalvageCommand implements Callable<Integer>
 {
     static final String REPORT_FILE = "salvage-report.txt";

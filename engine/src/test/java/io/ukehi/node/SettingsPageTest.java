@@ -6,42 +6,21 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.Repository;
 import io.ukehi.example.Manual;
-import io.ukehi.internal.settings.SettingRows;
 import io.ukehi.internal.settings.Settings;
 import io.ukehi.kv.KvStateMachine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the book says of a node's settings is so. */
-class ConfigurationPageTest
+/** What the handwritten parts of the reference say about settings is so. */
+class SettingsPageTest
 {
-    private static final Path PAGE =
-        Repository.ROOT.resolve("src/site/markdown/configuration.md");
-
-    private final String page = Manual.read(PAGE);
-
-    @Test
-    void shouldTellEverySettingAsItIsDeclared() throws IOException
-    {
-        SettingRows.check("configuration.md", NodeContext.ALL, Map.of(
-            NodeContext.MEMBER_ID_PROP_NAME, "required", NodeContext.MEMBERS_PROP_NAME, "required",
-            NodeContext.IDLE_STRATEGY_PROP_NAME, "unset",
-            NodeContext.SNAPSHOT_ENTRIES_PROP_NAME, "unset",
-            NodeContext.SNAPSHOT_LOG_MAX_PROP_NAME, "unset",
-            NodeContext.SNAPSHOT_WRITE_RATE_PROP_NAME, "unset",
-            NodeContext.SNAPSHOT_RETENTION_PROP_NAME, "unset",
-            NodeContext.SNAPSHOT_TAIL_ENTRIES_PROP_NAME, "unset",
-            NodeContext.SNAPSHOT_LAG_ENTRIES_PROP_NAME, "unset",
-            NodeContext.SNAPSHOT_TRANSFER_RATE_PROP_NAME, "unset"));
-    }
+    private final String page = Manual.page("reference/settings.md");
 
     @Test
     void shouldRequireTheMembersAndTheOwnId()
@@ -79,21 +58,9 @@ class ConfigurationPageTest
     }
 
     @Test
-    void shouldListWhatOnlyTheProgramSets()
-    {
-        final List<String> told = new ArrayList<>();
-        final Matcher matcher = Pattern.compile("(?m)^\\| `([a-zA-Z]+)` \\| [^|]+ \\|$").matcher(page);
-        while (matcher.find())
-        {
-            told.add(matcher.group(1));
-        }
-        assertEquals(List.of("stateMachine", "commandListener", "errorHandler", "logger", "listener"), told);
-    }
-
-    @Test
     void shouldSampleSettingsThatAreRight() throws IOException
     {
-        final Path sample = PAGE.resolveSibling("../../main/dist/node.properties").normalize();
+        final Path sample = Repository.ROOT.resolve("src/main/dist/node.properties");
         NodeContext.load(sample).stateMachine(new KvStateMachine()).conclude();
     }
 }
