@@ -34,7 +34,7 @@
             <validValue name="FAILED" description="To ask again is of no use. The bytes say why, in UTF-8">2</validValue>
         </enum>
         <enum name="DetachReason" encodingType="uint8" description="Why the relay no longer serves a program">
-            <validValue name="CLUSTER_LOST" description="The relay has lost its session, or no leader will take a command. Attach again">0</validValue>
+            <validValue name="CLUSTER_LOST" description="The relay has lost the sender's name or its client's media driver, or no leader will take a command. Attach again">0</validValue>
             <validValue name="RELAY_STOPS" description="The relay ends. Attach again when it is back">1</validValue>
             <validValue name="OTHER_PROGRAM" description="Another program uses this relay">2</validValue>
             <validValue name="OTHER_SENDER" description="Another process has taken the sender's name, and the relay ends">3</validValue>

@@ -6,6 +6,7 @@ import io.aeron.RethrowingErrorHandler;
 import io.aeron.driver.MediaDriver;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.SenderException;
+import io.ukehi.client.UkehiClient;
 import io.ukehi.codecs.relay.ReadLevel;
 import io.ukehi.internal.aeron.TestDrivers;
 import io.ukehi.internal.relay.Relay;
@@ -15,6 +16,7 @@ import io.ukehi.statemachine.StateMachine;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.BackoffIdleStrategy;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -38,6 +40,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -101,6 +104,8 @@ class RelayTest
     {
         private final CompletableFuture<Void> end = new CompletableFuture<>();
         private final Thread thread;
+        /** Whoever holds it pauses the relay. */
+        private final ReentrantLock cycle = new ReentrantLock(true);
         private volatile boolean isStopAsked;
 
         Running(final int streamId)
@@ -109,10 +114,10 @@ class RelayTest
                 .useConductorAgentInvoker(true).subscriberErrorHandler(RethrowingErrorHandler.INSTANCE));
             open.add(own);
             final Relay.Settings settings = new Relay.Settings(
-                () -> new ClientContext().aeronDirectoryName(driverName).endpoints(cluster.endpoints()).sender("a")
-                    .maxOutstanding(WINDOW).messageTimeoutNs(TIMEOUT.toNanos()),
+                idle -> new ClientContext().aeronDirectoryName(driverName).endpoints(cluster.endpoints()).sender("a")
+                    .idleStrategy(idle).maxOutstanding(WINDOW).messageTimeoutNs(TIMEOUT.toNanos()),
                 streamId, 64 * 1024, new BackoffIdleStrategy(), text -> {});
-            final Relay running = new Relay(own, () -> 0, settings, () -> isStopAsked);
+            final Relay running = new Relay(own, this::awaitTurn, settings, () -> isStopAsked);
             thread = Thread.ofPlatform().start(() ->
             {
                 try (running)
@@ -126,6 +131,13 @@ class RelayTest
                 }
             });
             open.add(this);
+        }
+
+        private int awaitTurn()
+        {
+            cycle.lock();
+            cycle.unlock();
+            return 0;
         }
 
         @Override
@@ -301,10 +313,18 @@ class RelayTest
         final RelayProgram program = attach(0, "resumed 0");
         program.command(2, "two");
         program.expect("2 APPLIED two");
+        // The relay reads both messages at once. Only those on one publication have an order.
+        final long position = program.commands.position();
+        relay.cycle.lock();
+        await(relay.cycle::hasQueuedThreads);
         input.accept(program);
+        if (program.commands.position() > position)
+        {
+            program.command(4, "late");
+        }
+        relay.cycle.unlock();
         program.expect(line);
         assertTrue(program.text.contains(text), program.text);
-        program.command(4, "late");
 
         final RelayProgram again = attach(0, "2 APPLIED two", "resumed 2");
         again.command(3, "three");
@@ -401,6 +421,48 @@ class RelayTest
         new Running(RelayProgram.STREAM_ID + 2);
         program.expect("OTHER_SENDER 0");
         assertInstanceOf(SenderException.class, assertThrows(CompletionException.class, relay.end::join).getCause());
+    }
+
+    @Test
+    void shouldNotTakeTheNameBackAfterItWasAway()
+    {
+        final RelayProgram program = attach(0, "resumed 0");
+        program.command(1, "one");
+        program.expect("1 APPLIED one");
+        awaitHeartbeat(program, true);
+        cluster.stop(1);
+        program.command(2, "two");
+        awaitHeartbeat(program, false);
+        // A program that leaves makes the relay want a new client.
+        program.send(program.commands, 3);
+        program.expect("MALFORMED 0");
+
+        relay.cycle.lock();
+        cluster.start(1);
+        final UkehiClient successor = UkehiClient.connect(
+            new ClientContext().aeronDirectoryName(driverName).endpoints(cluster.endpoints()).sender("a"));
+        open.add(successor);
+        relay.cycle.unlock();
+
+        await(() ->
+        {
+            successor.poll(null);
+            return null != successor.sender() && relay.end.isDone();
+        });
+        assertInstanceOf(SenderException.class, assertThrows(CompletionException.class, relay.end::join).getCause());
+    }
+
+    @Test
+    void shouldRefuseCallsThatNeedATimeoutOnceRepliesAreKept()
+    {
+        try (UkehiClient client = UkehiClient.connect(
+            new ClientContext().aeronDirectoryName(driverName).endpoints(cluster.endpoints()).sender("b")))
+        {
+            final UnsafeBuffer bytes = new UnsafeBuffer(new byte[1]);
+            client.keepRepliesFrom(1);
+            assertThrows(IllegalStateException.class, () -> client.request(bytes.byteArray()));
+            assertThrows(IllegalStateException.class, () -> client.offer(bytes, 0, 1, bytes, 0, 1));
+        }
     }
 
     @Test

@@ -362,8 +362,9 @@ public final class UkehiClient implements AutoCloseable
     /**
      * Makes the cluster keep replies for the name's next holder, although their listener has returned. That is for a
      * sender that hands replies on, and learns later that they were handled. Call it again as they are handled: the
-     * kept replies count against the session's limits, so they hold back further commands. For that reason, offered
-     * commands have no message timeout from the first call on. A call brings back no reply that the client has
+     * kept replies count against the session's limits, so they hold back further commands. For that reason, commands
+     * have no message timeout from the first call on. The client then throws an {@link IllegalStateException} for a
+     * {@code request} or a request key, which rely on that timeout. A call brings back no reply that the client has
      * confirmed before.
      *
      * @param correlationId of the first command whose reply is not handled, which may be a future one; 0 also keeps

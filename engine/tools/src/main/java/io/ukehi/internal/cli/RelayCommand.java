@@ -6,7 +6,6 @@ import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.ukehi.client.ClientContext;
-import io.ukehi.client.ClientTimeoutException;
 import io.ukehi.client.SenderException;
 import io.ukehi.internal.aeron.driver.DriverLaunch;
 import io.ukehi.internal.aeron.driver.DriverThreads;
@@ -20,6 +19,7 @@ import io.ukehi.internal.relay.Relay;
 import io.ukehi.internal.shm.DriverDirectory;
 import io.ukehi.once.Sender;
 import org.agrona.concurrent.BackoffIdleStrategy;
+import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NoOpLock;
 import org.agrona.concurrent.YieldingIdleStrategy;
 import picocli.CommandLine.Command;
@@ -96,12 +96,14 @@ final class RelayCommand implements Callable<Integer>
             throw new IllegalStateException(noDriver + ". Start one, or leave out --external-driver");
         }
         try (StopSignal signal = new StopSignal();
-            DriverDirectory own = isDriverExternal ? null : take(name))
+            DriverDirectory own = isDriverExternal ? null : take(name);
+            MediaDriver driver = null == own ? null : launch(own, settings.termLength());
+            Aeron aeron = connect(name, driver);
+            Relay relay = new Relay(
+                aeron, null == driver ? () -> 0 : driver.sharedAgentInvoker()::invoke, settings, signal::isAsked))
         {
-            if (findGroup(signal))
-            {
-                relay(name, own, settings, signal);
-            }
+            log("reads stream " + streamId + " and writes stream " + (streamId + 1) + " in " + name);
+            relay.run();
             return 0;
         }
         catch (final SenderException ex)
@@ -111,40 +113,10 @@ final class RelayCommand implements Callable<Integer>
         }
     }
 
-    /** @param own null if the driver is external. */
-    private void relay(
-        final String name, final DriverDirectory own, final Relay.Settings settings, final StopSignal signal)
+    /** The first call waits for a member, since only members know whether there are several groups. */
+    private ClientContext client(final IdleStrategy idleStrategy)
     {
-        try (MediaDriver driver = null == own ? null : launch(own, settings.termLength());
-            Aeron aeron = connect(name, driver);
-            Relay relay = new Relay(
-                aeron, null == driver ? () -> 0 : driver.sharedAgentInvoker()::invoke, settings, signal::isAsked))
-        {
-            log("reads stream " + streamId + " and writes stream " + (streamId + 1) + " in " + name);
-            relay.run();
-        }
-    }
-
-    /** Waits for a member, since only members know whether there are several groups. Returns false on a signal. */
-    private boolean findGroup(final StopSignal signal)
-    {
-        while (!signal.isAsked())
-        {
-            try
-            {
-                cluster.context();
-                return true;
-            }
-            catch (final ClientTimeoutException ex)
-            {
-                log("waits for the cluster: " + ex.getMessage());
-            }
-        }
-        return false;
-    }
-
-    private ClientContext client()
-    {
+        cluster.idleStrategy(idleStrategy);
         final ClientContext context = cluster.context().sender(sender);
         // A client with an IPC endpoint launches a driver for UDP by default, although its settings do not say so.
         final boolean hasOwnDriver =

@@ -15,8 +15,8 @@ import org.agrona.concurrent.IdleStrategy;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
-import java.util.function.Supplier;
 
 /**
  * The duty cycle of {@code ukehi relay}: it connects to the cluster as a named sender, and attaches the chosen program
@@ -25,13 +25,15 @@ import java.util.function.Supplier;
 public final class Relay implements AutoCloseable
 {
     /**
-     * @param client     makes the settings of each new client, with a sender's name.
+     * @param client     makes the settings of each new client, with a sender's name and the given idle strategy. It may
+     *                   wait for the cluster with that strategy, too.
      * @param streamId   of the programs' requests. Their replies have the next id.
      * @param termLength of the streams of replies.
      * @param log        gets events for the operator.
      */
     public record Settings(
-        Supplier<ClientContext> client, int streamId, int termLength, IdleStrategy idleStrategy, Consumer<String> log)
+        Function<IdleStrategy, ClientContext> client, int streamId, int termLength, IdleStrategy idleStrategy,
+        Consumer<String> log)
     {
     }
 
@@ -105,10 +107,11 @@ public final class Relay implements AutoCloseable
 
     private void connectAndServe()
     {
-        final ClientContext context = settings.client().get().idleStrategy(new WhileConnecting());
+        final ClientContext context;
         final UkehiClient client;
         try
         {
+            context = settings.client().apply(new WhileConnecting());
             client = UkehiClient.connect(context);
         }
         catch (final ClientTimeoutException | TwoClustersException ex)

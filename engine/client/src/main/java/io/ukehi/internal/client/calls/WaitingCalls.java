@@ -226,6 +226,10 @@ public final class WaitingCalls<L> implements OutcomeSink
         final MutableDirectBuffer reply,
         final L listener)
     {
+        if (session.isHandingOn())
+        {
+            throw new IllegalStateException("after keepRepliesFrom, a request could wait for ever: use offer and poll");
+        }
         begin(reply, listener);
         try
         {

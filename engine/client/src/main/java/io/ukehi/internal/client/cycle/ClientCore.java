@@ -177,6 +177,11 @@ public final class ClientCore implements ResponseHandler, MemberClusters.Listene
         }
         // If the copy failed later, the command would already have its place in the session.
         Objects.checkFromIndexSize(offset, length, buffer.capacity());
+        if (session.isHandingOn() && head.hasKey())
+        {
+            throw new IllegalStateException("after keepRepliesFrom, a command could be sent for longer than its key " +
+                "is kept: give it a number, or use another client");
+        }
         if (session.isNameLost())
         {
             return ResultCodes.NAME_LOST;

@@ -119,6 +119,11 @@ public final class CommandHead
         return CommandKind.NUMBERED == kind ? bytes.getLong(0, LITTLE_ENDIAN) : 0;
     }
 
+    public boolean hasKey()
+    {
+        return CommandKind.KEYED == kind || CommandKind.SETTLE == kind;
+    }
+
     public boolean isPlain()
     {
         return CommandKind.PLAIN == kind;

@@ -158,6 +158,12 @@ public final class Session
         commands.keepRepliesFrom(correlationId);
     }
 
+    /** Whether the program has called {@link #keepRepliesFrom}. */
+    public boolean isHandingOn()
+    {
+        return commands.unhandled.isHandingOn();
+    }
+
     /** With a leader: sends the commands that are due. Returns their number. */
     public int flush()
     {
@@ -344,9 +350,10 @@ public final class Session
     /** A leader was found, or elected again. */
     public void onTermOfLeader(final long nowNs)
     {
-        if (0 == commands.size())
+        // The notice of the session's end may have died with the last leader. Only a command would bring another, and
+        // too late for a relay, which must not replace a client that has a successor.
+        if (0 == commands.size() || isHandingOn())
         {
-            // The notice of the session's end may have died with the last leader, and no command would bring another.
             life.on(Event.DOUBT);
         }
         naming.onTermOfLeader();

@@ -12,6 +12,7 @@ import io.ukehi.kv.KvClient;
 import io.ukehi.partition.GroupClients;
 import io.ukehi.partition.KeyRouter;
 import org.agrona.Strings;
+import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 import picocli.CommandLine.Option;
 
@@ -64,6 +65,8 @@ public final class ClusterOptions
     private int timeoutSeconds = 5;
 
     private LocalMember local;
+    /** Null for the client's own. */
+    private IdleStrategy idleStrategy;
     /** 0 until it is known. */
     private int groupCount;
     private KeyRouter<Integer> router;
@@ -75,6 +78,12 @@ public final class ClusterOptions
     public void clusterId(final long id)
     {
         clusterId = id;
+    }
+
+    /** Sets how all clients wait, also the one that asks for the number of groups. */
+    public void idleStrategy(final IdleStrategy strategy)
+    {
+        idleStrategy = strategy;
     }
 
     public Duration timeout()
@@ -273,6 +282,10 @@ public final class ClusterOptions
         final ClientContext context = newClientContext()
             .connectTimeoutNs(timeoutNs())
             .messageTimeoutNs(timeoutNs());
+        if (null != idleStrategy)
+        {
+            context.idleStrategy(idleStrategy);
+        }
         if (null != endpoints)
         {
             context.endpoints(TypedText.unquoted(endpoints.strip()));
