@@ -185,7 +185,7 @@ groups:
         expr: ukehi_archive_gaps_total > 0 unless ukehi_archive_gaps_total == ukehi_archive_gaps_total offset 1h
         labels: {severity: warning}
         annotations:
-          summary: "The archive of {{ $labels.instance }} lacks entries for good"
+          summary: "The archive of {{ $labels.instance }} lacks entries that this member no longer has"
           runbook: monitoring.md#alerts
       - alert: UkehiClockOffset
         expr: abs(ukehi_clock_offset_seconds) > 5

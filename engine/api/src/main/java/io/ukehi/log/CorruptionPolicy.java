@@ -23,7 +23,7 @@ public enum CorruptionPolicy
      */
     TRUNCATE_TO_LAST_GOOD,
 
-    /** The node does not start, and nothing on the disk is changed. */
+    /** The node does not start, and leaves its log as it is. */
     REFUSE_START,
 
     /**

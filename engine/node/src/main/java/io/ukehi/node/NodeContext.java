@@ -809,10 +809,10 @@ public final class NodeContext
         CORRUPTION_POLICY_PROP_NAME, CorruptionPolicy.TRUNCATE_TO_LAST_GOOD);
 
     /**
-     * What a starting node does with damaged data. {@code TRUNCATE_TO_LAST_GOOD}: it keeps everything before the
-     * damage, and sets the rest aside. {@code REFUSE_START}: it does not start, and changes nothing.
+     * What a starting node does with a damaged log. {@code TRUNCATE_TO_LAST_GOOD}: it keeps everything before the
+     * damage, and sets the rest aside. {@code REFUSE_START}: it does not start, and leaves its log as it is.
      * {@code ALERT_AND_CONTINUE}: it leaves the entries after the damage in place, and the leader sends only the
-     * missing ones.
+     * missing ones. Each policy sets a damaged snapshot aside, and uses an older one if the log still follows that.
      */
     public NodeContext corruptionPolicy(final CorruptionPolicy value)
     {

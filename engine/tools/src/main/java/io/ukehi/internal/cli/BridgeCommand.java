@@ -74,7 +74,8 @@ final class BridgeCommand
         @Option(
             names = "--hide-leader-changes",
             description = "Sends clients no onNewLeader when Ukehi's leader changes. They then lose no message, if " +
-                "the service answers on all members and not only as leader.")
+                "the service answers on all members in the same order, and the gateway stays within " +
+                "ukehi.push.retention.")
         private boolean isHiding;
 
         @Override

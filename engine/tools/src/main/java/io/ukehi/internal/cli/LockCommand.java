@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
             "command was ended.",
         "If ukehi gets SIGTERM or Ctrl-C, or loses the lock, it sends SIGTERM to the command's processes. It sends " +
             "SIGKILL after 5 s, or just before the lease ends if that is sooner. On Linux the processes also end if " +
-            "ukehi itself is killed."})
+            "ukehi itself is killed, unless they clear their environment or change their user, as with sudo."})
 final class LockCommand implements Callable<Integer>
 {
     static final String TOKEN_VARIABLE = "UKEHI_TOKEN";

@@ -85,7 +85,8 @@ final class HttpProblems
             {
                 case REJECTED_KEY_REUSED -> problem(422, "Key reused",
                     "An earlier request with this key may have been applied. Take a new key only for another request.");
-                case REJECTED_KEY_BARRED -> problem(410, "Key settled", "No request with this key is ever applied.");
+                case REJECTED_KEY_BARRED -> problem(410, "Key settled",
+                    "No request with this key is applied while the cluster keeps the key.");
                 case REJECTED_KEY_FORGOTTEN ->
                     problem(410, "Key forgotten", "An earlier request with this key may have been applied.");
                 case FAILED -> problem(500, "Failed", "The request has failed, and has changed nothing.");
