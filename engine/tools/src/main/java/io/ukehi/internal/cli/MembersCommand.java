@@ -28,7 +28,8 @@ import picocli.CommandLine.Parameters;
     name = "members",
     description = "Prints the members that the leader knows. The subcommands change them while the cluster " +
         "runs, and wait until the change is committed. They show how a new voter catches up. Exit code 1 if " +
-        "the change fails, or makes no progress within the timeout.",
+        "the change fails or times out; it may then still happen. While the leader hears a new voter, the command " +
+        "waits beyond the timeout, until the leader gives up.",
     subcommands = {
         MembersCommand.Add.class, MembersCommand.Remove.class, MembersCommand.Replace.class,
         MembersCommand.Promote.class, ReaddressCommand.class,
