@@ -10,15 +10,18 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * A file with a lock that excludes all other users on the machine, also in this process.
  * <p>
  * The lock of a process on a file ends as soon as the process closes <em>any</em> descriptor of that file, also one
  * that was opened just to see whether the file is locked (POSIX, {@code fcntl}). So a file is registered here before it
- * is opened, and a second user in the process is refused before it opens the file. Any thread.
+ * is opened, and a second user in the process is refused before it opens the file.
+ * <p>
+ * A file is registered by its inode, which the file system gives to a new file once the old one is removed and closed.
+ * So no other thread may see a registration whose file is not open, or it would find the new file in use. Any thread.
  */
 public final class LockedFile implements Closeable
 {
@@ -35,7 +38,9 @@ public final class LockedFile implements Closeable
      */
     private static final Map<Object, FileChannel> NEVER_CLOSED = new ConcurrentHashMap<>();
 
-    private final AtomicBoolean isClosed = new AtomicBoolean();
+    /** Keeps the garbage collector from closing a file that is still registered. */
+    private static final Set<LockedFile> OPEN = ConcurrentHashMap.newKeySet();
+
     private final Object key;
     private final FileChannel channel;
 
@@ -43,6 +48,7 @@ public final class LockedFile implements Closeable
     {
         this.key = key;
         this.channel = channel;
+        OPEN.add(this);
     }
 
     /**
@@ -55,6 +61,20 @@ public final class LockedFile implements Closeable
     public static LockedFile open(final Path path) throws IOException
     {
         final Object key = keyOf(path);
+        synchronized (monitorOf(key))
+        {
+            return registerAndLock(key, path);
+        }
+    }
+
+    /** An interned string is the same object for the copies of this class in all class loaders. */
+    private static Object monitorOf(final Object key)
+    {
+        return (HELD + key).intern();
+    }
+
+    private static LockedFile registerAndLock(final Object key, final Path path) throws IOException
+    {
         if (null != System.getProperties().putIfAbsent(HELD + key, path.toString()))
         {
             return null;
@@ -152,15 +172,18 @@ public final class LockedFile implements Closeable
     @Override
     public void close() throws IOException
     {
-        if (isClosed.compareAndSet(false, true))
+        synchronized (monitorOf(key))
         {
-            try
+            if (OPEN.remove(this))
             {
-                channel.close();
-            }
-            finally
-            {
-                System.clearProperty(HELD + key);
+                try
+                {
+                    channel.close();
+                }
+                finally
+                {
+                    System.clearProperty(HELD + key);
+                }
             }
         }
     }

@@ -11,7 +11,6 @@ import io.ukehi.fencing.OtherProcess;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.ref.Reference;
-import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -20,6 +19,11 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -73,6 +77,52 @@ class LockedFileTest
             first.close();
             assertNotNull(second);
             assertNull(LockedFile.open(path));
+        }
+    }
+
+    /** ext4 and XFS give the inode of a removed file to the next new one, as soon as the removed file is closed. */
+    @Test
+    void shouldNotTakeANewFileForARemovedOneThatIsJustBeingClosed() throws Exception
+    {
+        try (ExecutorService threads = Executors.newCachedThreadPool())
+        {
+            final List<Future<?>> users = new ArrayList<>();
+            for (int i = 0; i < 8; i++)
+            {
+                final Path path = directory.resolve("lock-" + i);
+                users.add(threads.submit(() -> lockAndRemoveOften(path)));
+            }
+            for (final Future<?> user : users)
+            {
+                user.get();
+            }
+        }
+    }
+
+    private static Void lockAndRemoveOften(final Path path) throws IOException
+    {
+        for (int i = 0; i < 1000; i++)
+        {
+            try (LockedFile held = LockedFile.create(path))
+            {
+                assertNotNull(held, "a new file is in use");
+                Files.delete(path);
+            }
+        }
+        return null;
+    }
+
+    /** If the garbage collector closed the file, its inode would stay registered, and a new file could get it. */
+    @Test
+    void shouldStayLockedWhenItsOwnerForgetsIt() throws Exception
+    {
+        final Path path = directory.resolve("lock");
+        final Reference<LockedFile> forgotten = new WeakReference<>(LockedFile.create(path));
+        System.gc();
+        try (LockedFile held = forgotten.get())
+        {
+            assertFalse(OtherProcess.canLock(path));
+            assertNotNull(held);
         }
     }
 
