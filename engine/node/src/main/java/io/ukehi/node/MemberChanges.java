@@ -274,7 +274,7 @@ final class MemberChanges
                 case DONE -> end(AdminCode.DONE, "");
                 case NEWCOMER_SILENT -> end(AdminCode.NOT_CAUGHT_UP, newVoters() + " was silent, or did not catch " +
                     "up and pass a check: it stays a learner. See whether it runs, and what its log says. " +
-                    "If it was still starting, repeat the command");
+                    "If it was still starting, try again");
                 case NEWCOMER_LACKS_VERSION -> end(AdminCode.NOT_CAUGHT_UP, newVoters() + " does not know state " +
                     "machine version " + raft.configuration().rulesVersion() + ", which is in force: it stays a " +
                     "learner. Start it with the build of the other members");
