@@ -9,9 +9,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileAttribute;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * A file with a lock that excludes all other users on the machine, also in this process.
@@ -32,14 +34,17 @@ public final class LockedFile implements Closeable
      */
     private static final String HELD = "io.ukehi.locked." + ProcessHandle.current().pid() + ".";
 
+    /** Guards each opening and closing. An interned string is the same object in all class loaders. */
+    private static final Object MONITOR = HELD.intern();
+
     /**
      * Files that other code in this process has locked without registering them, as releases up to 0.5.0 do in another
      * class loader. Closing them would release those locks, so the next attempt uses the same channel.
      */
-    private static final Map<Object, FileChannel> NEVER_CLOSED = new ConcurrentHashMap<>();
+    private static final Map<Object, FileChannel> NEVER_CLOSED = new HashMap<>();
 
-    /** Keeps the garbage collector from closing a file that is still registered. */
-    private static final Set<LockedFile> OPEN = ConcurrentHashMap.newKeySet();
+    /** Keeps the garbage collector from closing a file that is still registered, while this class is loaded. */
+    private static final Set<LockedFile> OPEN = new HashSet<>();
 
     private final Object key;
     private final FileChannel channel;
@@ -60,17 +65,10 @@ public final class LockedFile implements Closeable
      */
     public static LockedFile open(final Path path) throws IOException
     {
-        final Object key = keyOf(path);
-        synchronized (monitorOf(key))
+        synchronized (MONITOR)
         {
-            return registerAndLock(key, path);
+            return registerAndLock(keyOf(path), path);
         }
-    }
-
-    /** An interned string is the same object for the copies of this class in all class loaders. */
-    private static Object monitorOf(final Object key)
-    {
-        return (HELD + key).intern();
     }
 
     private static LockedFile registerAndLock(final Object key, final Path path) throws IOException
@@ -104,16 +102,25 @@ public final class LockedFile implements Closeable
     public static LockedFile create(final Path path) throws IOException
     {
         FileOwners.refuseIfPlanted(path);
-        try
-        {
-            Files.createFile(path);
-        }
-        catch (final FileAlreadyExistsException ignore)
-        {
-            // The file was not opened, so no lock on it has ended.
-        }
+        createIfAbsent(path);
         FileOwners.confirm(path);
         return open(path);
+    }
+
+    /** Creating opens and closes the file, which would end a lock that another thread has taken in between. */
+    public static void createIfAbsent(final Path path, final FileAttribute<?>... attributes) throws IOException
+    {
+        synchronized (MONITOR)
+        {
+            try
+            {
+                Files.createFile(path, attributes);
+            }
+            catch (final FileAlreadyExistsException ignore)
+            {
+                // The file was not opened, so no lock on it has ended.
+            }
+        }
     }
 
     private static FileChannel lock(final Object key, final FileChannel channel, final boolean wasKept)
@@ -172,7 +179,7 @@ public final class LockedFile implements Closeable
     @Override
     public void close() throws IOException
     {
-        synchronized (monitorOf(key))
+        synchronized (MONITOR)
         {
             if (OPEN.remove(this))
             {

@@ -20,11 +20,15 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -110,6 +114,30 @@ class LockedFileTest
             }
         }
         return null;
+    }
+
+    /** Linux lists the locks of all processes, which is quicker than to ask a new process in each round. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void shouldKeepTheLockWhenSeveralThreadsCreateTheFileAtOnce() throws Exception
+    {
+        try (ExecutorService threads = Executors.newCachedThreadPool())
+        {
+            for (int i = 0; i < 300; i++)
+            {
+                final Path path = directory.resolve("lock-" + i);
+                final List<LockedFile> holders = new ArrayList<>();
+                for (final Future<LockedFile> attempt :
+                    threads.<LockedFile>invokeAll(Collections.nCopies(4, () -> LockedFile.create(path))))
+                {
+                    Optional.ofNullable(attempt.get()).ifPresent(holders::add);
+                }
+                assertEquals(1, holders.size());
+                final String locks = Files.readAllLines(Path.of("/proc/locks")).toString();
+                holders.getFirst().close();
+                assertTrue(locks.contains(":" + Files.getAttribute(path, "unix:ino") + " "), "the lock has ended");
+            }
+        }
     }
 
     /** If the garbage collector closed the file, its inode would stay registered, and a new file could get it. */

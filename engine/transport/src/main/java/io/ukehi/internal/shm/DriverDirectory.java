@@ -259,17 +259,10 @@ public final class DriverDirectory implements AutoCloseable
     private static LockedFile lock(final String name) throws IOException
     {
         final Path path = Path.of(name + LOCK);
-        try
-        {
-            // A user who can read the file can also lock it, and the directory would then seem alive for ever.
-            Files.createFile(path, path.getFileSystem().supportedFileAttributeViews().contains("posix") ?
-                new FileAttribute<?>[]{PosixFilePermissions.asFileAttribute(Set.of(
-                    PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE))} : new FileAttribute<?>[0]);
-        }
-        catch (final FileAlreadyExistsException ignore)
-        {
-            // Its owner and its lock decide.
-        }
+        // A user who can read the file can also lock it, and the directory would then seem alive for ever.
+        LockedFile.createIfAbsent(path, path.getFileSystem().supportedFileAttributeViews().contains("posix") ?
+            new FileAttribute<?>[]{PosixFilePermissions.asFileAttribute(Set.of(
+                PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE))} : new FileAttribute<?>[0]);
         return lockExisting(path);
     }
 
