@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.zip.CRC32C;
+import org.agrona.CloseHelper;
 
 /**
  * A {@link FencingGuard} that survives restarts and power cuts: a token is durable before its acceptance is reported.
@@ -265,6 +266,8 @@ public final class FileFencingGuard implements AutoCloseable
         }
         catch (final IOException ex)
         {
+            // An interrupt closes only the channel, so the file would still count as in use at the next opening.
+            CloseHelper.quietClose(file);
             throw new UncheckedIOException(ex);
         }
         highest = token;

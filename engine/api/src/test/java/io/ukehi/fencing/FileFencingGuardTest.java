@@ -109,6 +109,22 @@ class FileFencingGuardTest
     }
 
     @Test
+    void shouldOpenAgainWhenAnInterruptHasClosedItsFile(@TempDir final Path directory) throws IOException
+    {
+        final Path path = directory.resolve("guard");
+        try (FileFencingGuard guard = FileFencingGuard.create(path))
+        {
+            Thread.currentThread().interrupt();
+            assertThrows(UncheckedIOException.class, () -> guard.tryAccept(1));
+            assertTrue(Thread.interrupted());
+            try (FileFencingGuard again = FileFencingGuard.open(path))
+            {
+                assertTrue(again.tryAccept(1));
+            }
+        }
+    }
+
+    @Test
     void shouldAcceptNothingOnceClosed(@TempDir final Path directory) throws IOException
     {
         final FileFencingGuard guard = FileFencingGuard.create(directory.resolve("guard"));
