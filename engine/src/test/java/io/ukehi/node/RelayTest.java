@@ -466,6 +466,18 @@ class RelayTest
     }
 
     @Test
+    void shouldNotBeginToKeepRepliesWhileACommandReliesOnItsTimeout()
+    {
+        try (UkehiClient client = UkehiClient.connect(
+            new ClientContext().aeronDirectoryName(driverName).endpoints(cluster.endpoints()).sender("b")))
+        {
+            final UnsafeBuffer bytes = new UnsafeBuffer(new byte[1]);
+            assertTrue(client.offer(bytes, 0, 1, bytes, 0, 1) > 0);
+            assertThrows(IllegalStateException.class, () -> client.keepRepliesFrom(1));
+        }
+    }
+
+    @Test
     void shouldAllocateNothingForACommand()
     {
         final ThreadMXBean threads = (ThreadMXBean)ManagementFactory.getThreadMXBean();

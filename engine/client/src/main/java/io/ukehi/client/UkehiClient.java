@@ -369,7 +369,8 @@ public final class UkehiClient implements AutoCloseable
      *
      * @param correlationId of the first command whose reply is not handled, which may be a future one; 0 also keeps
      *                      {@link Sender#newestReplies()} and {@link Sender#newestFailures()}.
-     * @throws IllegalStateException if the client has not had a {@link #sender() sender's name} yet.
+     * @throws IllegalStateException if the client has not had a {@link #sender() sender's name} yet, or if commands
+     *                               are outstanding at the first call.
      */
     public void keepRepliesFrom(final long correlationId)
     {
@@ -382,6 +383,11 @@ public final class UkehiClient implements AutoCloseable
         if (correlationId < 0)
         {
             throw new IllegalArgumentException("a correlation id is 0 or more: " + correlationId);
+        }
+        if (!session.isHandingOn() && session.outstandingCount() > 0)
+        {
+            throw new IllegalStateException(
+                "outstanding commands rely on their timeout: call keepRepliesFrom before the first command");
         }
         session.keepRepliesFrom(correlationId);
     }
