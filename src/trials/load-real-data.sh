@@ -37,7 +37,8 @@ for measure in reads watches subscribers; do
 done
 unchanged "after reads, watches and subscribers"
 
-at=$(($(date +%s) + 8))
+# Both clients must have connected by then, and two cold JVMs with security take long beside three members on two cores.
+at=$(($(date +%s) + 20))
 for client in one two; do begin $client --rate 500 --at $at --duration 3; done
 for client in one two; do ends $client 0; done
 ukehi load report one.json two.json --save sum
