@@ -20,7 +20,8 @@ drop()
 # Asks on the member's own host, so that no filter is in the way: ask ID PATH
 ask() { ip netns exec "host$1" curl --noproxy '*' -fs -m 3 "http://127.0.0.1:9101$2"; }
 number() { ask "$1" /status | grep -oE "\"$2\": ?[0-9]+" | grep -oE '[0-9]+$'; }
-listens() { ip netns exec "host$1" ss -Hltn 'sport = 9001' | grep -q .; }
+# The UDP port counts. A member opens its TCP port first, and a cold JVM then needs seconds for the driver and the log.
+listens() { ip netns exec "host$1" ss -Hlun 'sport = 9001' | grep -q .; }
 has() { [ "$(number "$1" appliedIndex || echo 0)" -gt "$2" ]; }
 
 # Good if the follower applies, within 3 s, an entry that is not committed yet: is_back WHEN
