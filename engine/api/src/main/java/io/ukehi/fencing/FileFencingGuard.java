@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.zip.CRC32C;
-import org.agrona.CloseHelper;
 
 /**
  * A {@link FencingGuard} that survives restarts and power cuts: a token is durable before its acceptance is reported.
@@ -155,7 +154,7 @@ public final class FileFencingGuard implements AutoCloseable
         Platform.fsyncDirectory(path.toAbsolutePath().getParent());
     }
 
-    private static void closeAfter(final Exception failure, final GuardFile.OfChannel file)
+    private static void closeAfter(final Exception failure, final GuardFile file)
     {
         try
         {
@@ -267,7 +266,7 @@ public final class FileFencingGuard implements AutoCloseable
         catch (final IOException ex)
         {
             // An interrupt closes only the channel, so the file would still count as in use at the next opening.
-            CloseHelper.quietClose(file);
+            closeAfter(ex, file);
             throw new UncheckedIOException(ex);
         }
         highest = token;
