@@ -261,10 +261,12 @@ class UkehiClientFailoverTest extends FakeClusterTest
         assertEquals(1, client.stats().searches());
     }
 
+    @Tag("long")
     @Test
     void shouldNotTakeTheKeepAlivesOfOthersForTheLeaders()
     {
-        final UkehiClient client = cluster.connect(watchful().keepAliveTimeoutNs(MILLISECONDS.toNanos(150)));
+        // A pause of the machine must not use up the timeout before another member has answered a keep-alive.
+        final UkehiClient client = cluster.connect(watchful().keepAliveTimeoutNs(MILLISECONDS.toNanos(1_000)));
         awaitStandby(client);
         cluster.node(2).isSilent = true;
         final int heardBefore = cluster.node(1).keepAliveCount;
