@@ -38,13 +38,15 @@ class SwarmTest
      * disk for long enough; to have come past a snapshot while it is received takes entries that were on their way for
      * long; and few voters stay in doubt for as long as a change of the members waits for them. Two nodes seldom claim
      * one id for long enough, run ids and identities keep most forked logs away, and all simulated nodes are of one
-     * version.
+     * version. An entry of an earlier term replaces a command only if its leader has accepted it before its first
+     * commit, which a leader does only without sessions and without a backlog.
      */
     private static final Set<CoverageMark> ELSEWHERE = EnumSet.of(
         CoverageMark.DETACHED_SET_ASIDE, CoverageMark.ENTRY_REPAIRED, CoverageMark.SLOW_DISK_LEADER_GIVES_WAY,
         CoverageMark.SNAPSHOT_CHUNK_LOST, CoverageMark.SNAPSHOT_TOO_OLD, CoverageMark.SNAPSHOT_NOT_NEEDED,
         CoverageMark.SNAPSHOT_LET_GO, CoverageMark.QUORUM_IN_DOUBT, CoverageMark.MEMBER_CLAIMED,
-        CoverageMark.LOG_FORKED, CoverageMark.IDENTITY_GIVEN_LATER, CoverageMark.FULL_DISK_LEADER_GIVES_WAY);
+        CoverageMark.LOG_FORKED, CoverageMark.IDENTITY_GIVEN_LATER, CoverageMark.FULL_DISK_LEADER_GIVES_WAY,
+        CoverageMark.SUPERSEDED_BY_EARLIER_TERM);
 
     /** As the marks of rare branches, it counts for the whole process. */
     private static final Set<FaultKind> MISSING_FAULTS = EnumSet.allOf(FaultKind.class);

@@ -171,8 +171,10 @@ public enum CoverageMark
     FULL_DISK_LEADER_GIVES_WAY,
     /** A leader puts another state machine version in force. */
     RULES_RAISED,
-    /** A leader accepts a command, but another entry is committed at its index. */
+    /** A leader accepts a command, but an entry of a later term is committed at its index or before it. */
     SUPERSEDED,
+    /** A leader accepts a command, but an entry of an earlier term is committed at its index. */
+    SUPERSEDED_BY_EARLIER_TERM,
     /** A command is committed after the leader that accepted it has lost leadership. */
     COMMITTED_AFTER_LEADERSHIP,
     /** A peer needs entries that are no longer in the log. */

@@ -151,7 +151,7 @@ final class PendingProposals
     {
         if (proposedTerm != appliedTerm)
         {
-            CoverageMark.SUPERSEDED.hit();
+            CoverageMark.SUPERSEDED_BY_EARLIER_TERM.hit();
             superseded.onEnd(sessionId, correlationId);
             return false;
         }
@@ -189,6 +189,7 @@ final class PendingProposals
             final Orphan orphan = iterator.next();
             if (orphan.term < term)
             {
+                CoverageMark.SUPERSEDED.hit();
                 iterator.remove();
                 bytes -= orphan.length;
                 superseded.onEnd(orphan.sessionId, orphan.correlationId);

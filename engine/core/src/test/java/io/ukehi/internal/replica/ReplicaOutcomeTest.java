@@ -47,6 +47,23 @@ class ReplicaOutcomeTest extends ReplicaHarness
         assertEquals(List.of("start", "x"), machine.calls);
     }
 
+    /** As in figure 8 of the Raft paper, the earlier leader comes back and commits the entries that only it had. */
+    @Test
+    void shouldTellWhatWasSupersededWhenAnEntryOfAnEarlierTermIsCommittedInItsPlace()
+    {
+        start(3, 0);
+        write(other, 1, 50, "x");
+        follow(2, 1, other, 0, 1);
+        lead(3);
+        assertEquals(3, propose(1, "a"));
+        cycle();
+        write(other, 1, 51, "y");
+        write(other, 1, 52, "z");
+        write(other, 3, 53, "w");
+        follow(2, 3, other, 1, 4);
+        assertEquals(List.of("50 x@1", "51 y@2", "1 superseded", "52 z@3", "53 w@4"), told.ends);
+    }
+
     @Test
     void shouldTellThatItIsCommittedWhenTheNextLeaderKeptIt()
     {
