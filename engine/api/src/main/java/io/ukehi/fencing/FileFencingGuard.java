@@ -133,10 +133,11 @@ public final class FileFencingGuard implements AutoCloseable
         return guard;
     }
 
-    static FileFencingGuard create(final GuardFile file)
+    static FileFencingGuard create(final GuardFile file) throws IOException
     {
         final FileFencingGuard guard = new FileFencingGuard(file);
-        guard.store(FencingToken.NONE);
+        guard.put(0, FencingToken.NONE);
+        guard.put(COPY_LENGTH, FencingToken.NONE);
         return guard;
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.internal.os.LockedFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -125,6 +126,18 @@ class FileFencingGuardTest
     }
 
     @Test
+    void shouldThrowTheCheckedExceptionWhenTheFirstWriteFails(@TempDir final Path directory) throws IOException
+    {
+        final Path path = directory.resolve("guard");
+        try (LockedFile lock = LockedFile.create(path))
+        {
+            lock.channel().close();
+            assertThrows(IOException.class,
+                () -> FileFencingGuard.create(new GuardFile.OfChannel(lock, lock.channel())));
+        }
+    }
+
+    @Test
     void shouldAcceptNothingOnceClosed(@TempDir final Path directory) throws IOException
     {
         final FileFencingGuard guard = FileFencingGuard.create(directory.resolve("guard"));
@@ -159,7 +172,7 @@ class FileFencingGuardTest
         assertTrue(operation > 4 * STORES, "each store is two writes and two fsyncs");
     }
 
-    private static byte[] made()
+    private static byte[] made() throws IOException
     {
         final PowerlessGuardFile file = new PowerlessGuardFile();
         FileFencingGuard.create(file);
