@@ -104,7 +104,7 @@ class RelayTest
     {
         private final CompletableFuture<Void> end = new CompletableFuture<>();
         private final Thread thread;
-        /** Whoever holds it pauses the relay. */
+        /** A test holds this lock to pause the relay. */
         private final ReentrantLock cycle = new ReentrantLock(true);
         private volatile boolean isStopAsked;
 
@@ -474,6 +474,21 @@ class RelayTest
             final UnsafeBuffer bytes = new UnsafeBuffer(new byte[1]);
             assertTrue(client.offer(bytes, 0, 1, bytes, 0, 1) > 0);
             assertThrows(IllegalStateException.class, () -> client.keepRepliesFrom(1));
+        }
+    }
+
+    @Test
+    void shouldNotBeginToKeepRepliesWhileARequestWaitsForRoom()
+    {
+        try (UkehiClient client = UkehiClient.connect(new ClientContext()
+            .aeronDirectoryName(driverName).endpoints(cluster.endpoints()).sender("b").maxOutstanding(1)))
+        {
+            final UnsafeBuffer bytes = new UnsafeBuffer(new byte[1]);
+            assertTrue(client.offer(bytes, 0, 1) > 0);
+            final IllegalStateException refusal = assertThrows(IllegalStateException.class, () -> client.request(
+                bytes, 0, 1, new UnsafeBuffer(new byte[64]),
+                (id, outcome, code, index, token, buffer, offset, length) -> client.keepRepliesFrom(id)));
+            assertTrue(refusal.getMessage().contains("before the first command"), refusal.getMessage());
         }
     }
 

@@ -370,7 +370,7 @@ public final class UkehiClient implements AutoCloseable
      * @param correlationId of the first command whose reply is not handled, which may be a future one; 0 also keeps
      *                      {@link Sender#newestReplies()} and {@link Sender#newestFailures()}.
      * @throws IllegalStateException if the client has not had a {@link #sender() sender's name} yet, or if commands
-     *                               are outstanding at the first call.
+     *                               are outstanding or another call is waiting at the first call.
      */
     public void keepRepliesFrom(final long correlationId)
     {
@@ -384,7 +384,8 @@ public final class UkehiClient implements AutoCloseable
         {
             throw new IllegalArgumentException("a correlation id is 0 or more: " + correlationId);
         }
-        if (!session.isHandingOn() && session.outstandingCount() > 0)
+        // A request that waits for room is not outstanding yet, but relies on the timeout too.
+        if (!session.isHandingOn() && (session.outstandingCount() > 0 || calls.isWaiting()))
         {
             throw new IllegalStateException(
                 "outstanding commands rely on their timeout: call keepRepliesFrom before the first command");

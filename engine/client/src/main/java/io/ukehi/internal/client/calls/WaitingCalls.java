@@ -376,6 +376,12 @@ public final class WaitingCalls<L> implements OutcomeSink
         }
     }
 
+    /** Whether a call is waiting now, so that only its listeners can call the client. */
+    public boolean isWaiting()
+    {
+        return isWaiting;
+    }
+
     /** Throws if a listener offers a command during a call that could not report its outcome. */
     public void checkOffer()
     {
