@@ -185,6 +185,8 @@
                         <doclint>all,-missing</doclint>
                         <failOnWarnings>true</failOnWarnings>
                         <notimestamp>true</notimestamp>
+                        <!-- On a new JDK the plugin adds the flag "no-fonts", which the javadoc of JDK 21 rejects. -->
+                        <disableNoFonts>true</disableNoFonts>
                         <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
                         <!-- The jars are modules, the sources are not. -->
                         <legacyMode>true</legacyMode>
