@@ -29,7 +29,8 @@ is_back()
 {
     local began=${EPOCHREALTIME//[.,]} index took
     index=$(number "$leader" commitIndex) || { bad "the leader is silent after $1"; return; }
-    await 30 has "$id" "$index"
+    # await sleeps for a tenth of the limit, which would count as the member's time.
+    for _ in {1..300}; do has "$id" "$index" && break; sleep 0.05; done
     took=$(((${EPOCHREALTIME//[.,]} - began) / 1000))
     if [ "$took" -le 3000 ]; then good "back $took ms after $1"; else bad "not back $took ms after $1"; fi
 }
