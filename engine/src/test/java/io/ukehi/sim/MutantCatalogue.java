@@ -80,9 +80,9 @@ final class MutantCatalogue
             "granted |= 1L << position;", "granted = granted << 1 | 1;");
         add(3, "votes of an earlier election count", "internal/consensus/VoteTally",
             "        granted = 0;\n", "");
-        add(3, "an answer about another term counts", "internal/consensus/Election",
+        MUTANTS.add(new Mutant("an answer about another term counts", 3, "internal/consensus/Election",
             "case CANDIDATE -> !isPreVote && reply.requestTerm == state.term();",
-            "case CANDIDATE -> !isPreVote;");
+            "case CANDIDATE -> !isPreVote;").huntedBy("internal.consensus.ScenarioHunt"));
         add(3, "a pre-vote counts as a vote", "internal/consensus/Election",
             "case CANDIDATE -> !isPreVote && reply.requestTerm == state.term();",
             "case CANDIDATE -> reply.requestTerm == state.term();");
