@@ -420,8 +420,10 @@ final class MutantCatalogue
         add(37, "the new voters of a joint configuration decide alone", "internal/consensus/Membership",
             "return current.isJoint() ?\n            Math.min(reached, reachedBy(current.oldVoters(), oldVoterMask, " +
             "values, own)) : reached;", "return reached;");
-        add(37, "the new voters of a joint configuration elect alone", "internal/consensus/Membership",
-            "(!current.isJoint() || isMajorityOf(current.oldVoters(), oldVoterMask, yes, own));", "true;");
+        MUTANTS.add(new Mutant("the new voters of a joint configuration elect alone", 37,
+            "internal/consensus/Membership",
+            "(!current.isJoint() || isMajorityOf(current.oldVoters(), oldVoterMask, yes, own));", "true;")
+            .huntedBy("internal.consensus.ScenarioHunt"));
     }
 
     private static void leaving()
