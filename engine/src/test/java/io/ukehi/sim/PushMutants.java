@@ -39,7 +39,7 @@ final class PushMutants
             new Mutant("a reader's position is refused by a member that is behind", 29, "internal/replica/EndCheck",
                 "ticket > 0 && replica.confirmedTicket() >= ticket", "true"),
             new Mutant("a reader's abandoned subscriptions stay for ever", 29, "internal/replica/Streams",
-                "old.silenceNs(cycleNs) > ABANDONED_NS", "false"),
+                "old.silenceNs(cycleNs) > ABANDONED_NS", "false").huntedBy("internal.replica.StreamsTest"),
             new Mutant("a reader's removed keys are not published", 29, "kv/KvChanges",
                 "publish(chunk, offset + TreeRecord.KEY_OFFSET, TreeRecord.keyLength(chunk, offset), REMOVED);", ""),
             new Mutant("a reader's key expires early", 29, "kv/KvExpiry",

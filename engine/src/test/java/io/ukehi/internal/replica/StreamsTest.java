@@ -4,6 +4,7 @@ import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.internal.bounded.BufferPool;
 import io.ukehi.internal.client.reads.StreamReceiver;
+import io.ukehi.sim.Violation;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Timeout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
@@ -340,6 +342,43 @@ class StreamsTest
         assertEquals(1, link.refusals.size());
         streams.onClosed(CLIENT);
         assertEquals(0, streams.count());
+    }
+
+    @Test
+    void shouldGiveTheRoomOfAbandonedSubscriptionsToANewOne()
+    {
+        subscribeAfterSilence(5_001);
+        assertEquals(2, streams.count(), "the new one, and the one for which the client still asks");
+    }
+
+    @Test
+    void shouldKeepSubscriptionsThroughAShortSilence()
+    {
+        assertEquals(List.of("5 99 TOO_MANY 0"), subscribeAfterSilence(5_000));
+    }
+
+    /** Hunts a planted fault, because few clients of random worlds abandon enough subscriptions. */
+    static void simulate(final long seed)
+    {
+        final List<String> refusals = new StreamsTest().subscribeAfterSilence(new Random(seed).nextInt(5_001, 60_000));
+        if (refusals.contains("5 99 TOO_MANY 0"))
+        {
+            throw new Violation("abandoned subscriptions make room for a new one");
+        }
+    }
+
+    /** A client at its limit is silent, then asks for its first subscription and a new one. Returns the refusals. */
+    private List<String> subscribeAfterSilence(final long silenceMs)
+    {
+        for (int id = 1; id <= Streams.CLIENT_LIMIT; id++)
+        {
+            streams.onSubscribe(CLIENT, id, SourceKind.LOG, 1, 100, new UnsafeBuffer(), 0, 0);
+        }
+        streams.doWork(0);
+        streams.doWork(TimeUnit.MILLISECONDS.toNanos(silenceMs));
+        streams.onSubscribe(CLIENT, 1, SourceKind.LOG, 1, 100, new UnsafeBuffer(), 0, 0);
+        streams.onSubscribe(CLIENT, 99, SourceKind.LOG, 1, 100, new UnsafeBuffer(), 0, 0);
+        return link.refusals;
     }
 
     @Test
