@@ -387,8 +387,8 @@ public final class UkehiClient implements AutoCloseable
         // A request that waits for room is not outstanding yet, but relies on the timeout too.
         if (!session.isHandingOn() && (session.outstandingCount() > 0 || calls.isWaiting()))
         {
-            throw new IllegalStateException(
-                "outstanding commands rely on their timeout: call keepRepliesFrom before the first command");
+            throw new IllegalStateException("an outstanding command or a waiting call relies on its timeout: " +
+                "call keepRepliesFrom before the first command, and outside of the listeners of a call that waits");
         }
         session.keepRepliesFrom(correlationId);
     }
