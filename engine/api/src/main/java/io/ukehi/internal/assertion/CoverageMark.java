@@ -171,7 +171,7 @@ public enum CoverageMark
     FULL_DISK_LEADER_GIVES_WAY,
     /** A leader puts another state machine version in force. */
     RULES_RAISED,
-    /** A leader accepts a command, but an entry of a later term is committed at its index or before it. */
+    /** A leader accepts a command, but an entry of a later term is committed before its index. */
     SUPERSEDED,
     /** A leader accepts a command, but an entry of an earlier term is committed at its index. */
     SUPERSEDED_BY_EARLIER_TERM,
