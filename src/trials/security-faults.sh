@@ -27,10 +27,10 @@ has() { [ "$(number "$1" appliedIndex || echo 0)" -gt "$2" ]; }
 # Good if the follower applies, within 3 s, an entry that is not committed yet: is_back WHEN
 is_back()
 {
-    local began=${EPOCHREALTIME//[.,]} index took
+    local began=${EPOCHREALTIME//[.,]} index took end=$((SECONDS + 30))
     index=$(number "$leader" commitIndex) || { bad "the leader is silent after $1"; return; }
     # await sleeps for a tenth of the limit, which would count as the member's time.
-    for _ in {1..300}; do has "$id" "$index" && break; sleep 0.05; done
+    until has "$id" "$index" || ((SECONDS > end)); do sleep 0.05; done
     took=$(((${EPOCHREALTIME//[.,]} - began) / 1000))
     if [ "$took" -le 3000 ]; then good "back $took ms after $1"; else bad "not back $took ms after $1"; fi
 }
