@@ -19,13 +19,15 @@ record Tampering(Lines lines, Model model, int kills)
         final Model.Account old = model.account(read.at(4), done.at(3) - 1);
         final Line oldRead =
             read.with(5, done.at(3) - 1).with(6, old.balance()).with(7, old.length()).with(8, old.hash());
+        // A command that begins in the microsecond in which the read ends overlaps it, so the read may see it.
+        final Line opAfterRead = op.with(2, read.at(3) + 1);
 
         return notices("a lost command", "acknowledged write lost", "item", it -> it.remove(item)) &
             notices("a doubled command", "applied twice", "item", it -> it.add(again)) &
             notices("new money", "money", "read", it -> it.add(read.with(9, read.at(9) + 1))) &
             notices("a wrong balance", "wrong read", "read", it -> it.add(read.with(6, read.at(6) + 1))) &
             notices("an old read", "not linearizable", "read", it -> it.add(oldRead)) &
-            notices("an early command", "not linearizable", "op", it -> it.addFirst(op.with(2, read.at(3)))) &
+            notices("an early command", "not linearizable", "op", it -> it.addFirst(opAfterRead)) &
             notices("a false denial", "applied after a no", "never", it -> it.add(done)) &
             notices("a doubled message", "messages", "message", it -> it.add(it.getFirst())) &
             notices("a lost reply", "left open", "done", it -> it.remove(done)) &
