@@ -1,6 +1,7 @@
 import io.aeron.cluster.client.AeronCluster;
 import io.aeron.cluster.service.ClusteredService;
 import io.aeron.cluster.service.ClusteredServiceContainer;
+import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.ukehi.bridge.ServiceBridge;
@@ -84,11 +85,15 @@ public final class AeronServices
             Integer.toString(list.size()) : "unordered";
     }
 
-    /** Each message begins with its number. Some are longer than a datagram, as the checksum service needs. */
+    /**
+     * Each message begins with its number. The checksum service gets only messages that are longer than the MTU. It
+     * reads the buffer's array, and as in Aeron Cluster only a message of several frames has one.
+     */
     private static int encode(
         final String name, final int number, final RandomGenerator random, final MutableDirectBuffer out, final int at)
     {
-        final byte[] bytes = new byte["checksum".equals(name) ? 4 + random.nextInt(out.capacity() - at - 8) : 20];
+        final byte[] bytes = new byte[
+            "checksum".equals(name) ? random.nextInt(Configuration.mtuLength(), out.capacity() - at - 4) : 20];
         random.nextBytes(bytes);
         new UnsafeBuffer(bytes).putInt(0, number);
         final CRC32 crc = new CRC32();
@@ -188,6 +193,8 @@ public final class AeronServices
 
     private static void simulate(final String name, final int seeds)
     {
+        // A simulated command is shorter than the default MTU, and the checksum service needs longer messages.
+        System.setProperty(Configuration.MTU_LENGTH_PROP_NAME, Integer.toString(SimApplication.MAX_LENGTH / 2));
         try (MediaDriver driver = MediaDriver.launchEmbedded(
             new MediaDriver.Context().threadingMode(ThreadingMode.SHARED).dirDeleteOnShutdown(true)))
         {
