@@ -1,3 +1,5 @@
+import io.aeron.Aeron;
+import io.aeron.RethrowingErrorHandler;
 import io.aeron.cluster.client.AeronCluster;
 import io.aeron.cluster.service.ClusteredService;
 import io.aeron.cluster.service.ClusteredServiceContainer;
@@ -195,8 +197,13 @@ public final class AeronServices
     {
         // A simulated command is shorter than the default MTU, and the checksum service needs longer messages.
         System.setProperty(Configuration.MTU_LENGTH_PROP_NAME, Integer.toString(SimApplication.MAX_LENGTH / 2));
+        final AtomicReference<Throwable> clientError = new AtomicReference<>();
+        // The test kit does not stop all of its bridges, so Aeron clients of their own would outlive the driver.
         try (MediaDriver driver = MediaDriver.launchEmbedded(
-            new MediaDriver.Context().threadingMode(ThreadingMode.SHARED).dirDeleteOnShutdown(true)))
+            new MediaDriver.Context().threadingMode(ThreadingMode.SHARED).dirDeleteOnShutdown(true));
+            Aeron aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName())
+                .errorHandler(error -> clientError.compareAndSet(null, error))
+                .subscriberErrorHandler(RethrowingErrorHandler.INSTANCE)))
         {
             Simulate.check(new SimApplication()
             {
@@ -204,7 +211,7 @@ public final class AeronServices
                 public StateMachine newStateMachine()
                 {
                     return new ServiceBridge(1, () -> make(name), new ClusteredServiceContainer.Context()
-                        .aeronDirectoryName(driver.aeronDirectoryName()).snapshotChannel("aeron:ipc?term-length=1m")
+                        .aeron(aeron).snapshotChannel("aeron:ipc?term-length=1m")
                         .errorHandler(error ->
                         {
                             throw new AssertionError(error);
@@ -217,6 +224,10 @@ public final class AeronServices
                     return encode(name, random.nextInt(), random, new UnsafeBuffer(out, at, MAX_LENGTH), 0);
                 }
             }, 1, seeds, 10_000);
+        }
+        if (null != clientError.get())
+        {
+            throw new AssertionError(clientError.get());
         }
     }
 
