@@ -6,16 +6,13 @@ unpack
 outstanding=${1:-1}
 endpoints=$(clients 1 2 3)
 
-# What bench gives its members and its client: see Drivers in the benchmarks.
-alike=(UKEHI_DURABILITY=ASYNC UKEHI_HTTP_ENDPOINT=off)
-flags="-Xms1024m -Xmx1024m
-    -Daeron.mtu.length=8k -Daeron.ipc.mtu.length=8k -Daeron.socket.so_sndbuf=2m -Daeron.socket.so_rcvbuf=2m
-    -Daeron.rcv.initial.window.length=2m -Daeron.term.buffer.sparse.file=false -Daeron.pre.touch.mapped.memory=true"
-
+# Only the tools may differ. So both measure members that "ukehi node" runs, because the launcher gives those their own
+# collector and compiler flags. Both keep Aeron's defaults.
 by_bench()
 {
-    ukehi bench --systems ukehi --processes --drivers PER_NODE --durability ASYNC --outstanding "$outstanding" \
-        --rate 0 --rounds 1 --warmup 20 --seconds 5 --port "$PORT" > bench.log || { bad "$(cat bench.log)"; exit; }
+    UKEHI_JAVA_OPTS=-Dukehi.bench.defaults=true ukehi bench --systems ukehi-node --processes --drivers PER_NODE \
+        --durability ASYNC --outstanding "$outstanding" --rate 0 --rounds 1 --warmup 20 --seconds 5 --port "$PORT" \
+        > bench.log || { bad "$(cat bench.log)"; exit; }
     awk '$1 == "round" && /p50/ { print $(NF - 5), $NF + 0 }' bench.log >> bench.txt
 }
 
@@ -23,13 +20,12 @@ by_load()
 {
     rm -rf 1 2 3
     for id in 1 2 3; do
-        env "${alike[@]}" UKEHI_MEMBER_ID=$id UKEHI_MEMBERS="$(members 1 2 3)" UKEHI_DATA_DIR=$id \
-            UKEHI_JAVA_OPTS="$flags" "$tree/ukehi" node --echo >> $id.log 2>&1 &
+        UKEHI_DURABILITY=ASYNC UKEHI_MEMBER_ID=$id UKEHI_MEMBERS="$(members 1 2 3)" UKEHI_DATA_DIR=$id \
+            "$tree/ukehi" node --echo >> $id.log 2>&1 &
         pids[$id]=$!
     done
-    UKEHI_JAVA_OPTS="$flags -XX:+AlwaysPreTouch" "$tree/ukehi" load -e "$endpoints" --timeout 30 \
-        --outstanding "$outstanding" --warm-up 20 --duration 5 --save load > load.log ||
-        { bad "$(cat load.log)"; exit; }
+    "$tree/ukehi" load -e "$endpoints" --timeout 30 --outstanding "$outstanding" --warm-up 20 --duration 5 \
+        --save load > load.log || { bad "$(cat load.log)"; exit; }
     stop_all
     echo "$(figure p50Ns load.json) $(figure perSecond load.json)" | awk '{ print $1 / 1000, int($2) }' >> load.txt
 }
