@@ -329,7 +329,7 @@ class HttpEndpointTest
     {
         try (Socket socket = connect())
         {
-            send(socket, "GET /health/live HTTP/1.1\r\n");
+            send(socket, "GET /health/live HTTP/1.1\r\nHost: localhost\r\n");
             final String header = "X-Long: " + "x".repeat(8000) + "\r\n";
             final IOException ended = assertThrows(IOException.class, () ->
             {
@@ -394,7 +394,9 @@ class HttpEndpointTest
 
     @Tag("long")
     @ParameterizedTest
-    @ValueSource(strings = {"GET /status HTTP/1.1\r\nX: a", "GET /status HTTP/1.1\r\nContent-Length: 9\r\n\r\n"})
+    @ValueSource(strings = {
+        "GET /status HTTP/1.1\r\nHost: localhost\r\nX: a",
+        "GET /status HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9\r\n\r\n"})
     void shouldAnswerProbesWhileOtherRequestsAreUnfinished(final String unfinished) throws Exception
     {
         endpoint.close();
@@ -409,7 +411,7 @@ class HttpEndpointTest
                 send(sockets.getLast(), unfinished);
                 try (Socket probe = connect())
                 {
-                    send(probe, "GET /health/live HTTP/1.1\r\n\r\n");
+                    send(probe, "GET /health/live HTTP/1.1\r\nHost: localhost\r\n\r\n");
                     assertEquals("HTTP/1.1 200 OK", firstLine(probe), "beside " + sockets.size());
                 }
             }
@@ -428,11 +430,11 @@ class HttpEndpointTest
         endpoint.workers.setThreadFactory(NoThreads.FACTORY);
         try (Socket slow = connect())
         {
-            send(slow, "GET /status HTTP/1.1\r\nX: a");
+            send(slow, "GET /status HTTP/1.1\r\nHost: localhost\r\nX: a");
             await(() -> 1 == endpoint.unfinishedCount());
             try (Socket probe = connect())
             {
-                send(probe, "GET /health/live HTTP/1.1\r\n\r\n");
+                send(probe, "GET /health/live HTTP/1.1\r\nHost: localhost\r\n\r\n");
                 assertEquals("HTTP/1.1 200 OK", firstLine(probe));
             }
             assertNull(firstLine(slow));
@@ -441,7 +443,7 @@ class HttpEndpointTest
 
     /** The JDK's server alone would keep each of them for 30 s. */
     @ParameterizedTest
-    @ValueSource(strings = {"", "GET /health/live HTTP/1.1\r\n\r\n"})
+    @ValueSource(strings = {"", "GET /health/live HTTP/1.1\r\nHost: localhost\r\n\r\n"})
     void shouldCloseTheOldestWhenIdleConnectionsPileUp(final String request) throws Exception
     {
         final List<Socket> sockets = new ArrayList<>();
