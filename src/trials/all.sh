@@ -2,8 +2,8 @@
 # Runs each trial that this machine can run, one after the other, or only the named ones. It prints one line for each,
 # keeps their output in target/trials, and exits with 1 if one was bad.
 set -u
-cd "$(dirname "$0")" || exit 2
-logs=../../target/trials
+cd "$(dirname "$0")/scenarios" || exit 2
+logs=../../../target/trials
 mkdir -p "$logs"
 [ $# -gt 0 ] || set -- *.sh
 trap 'exit 130' INT

@@ -1,6 +1,6 @@
 # One run of the campaign. run.sh starts it as the first process of new namespaces, with the features in its environment.
 [ $$ = 1 ] && [ -n "${IMAGE_NAME:-}" ] || { echo "start the campaign with run.sh" >&2; exit 2; }
-. "$(dirname "$0")/../common.bash"
+. "$(dirname "$0")/../lib/common.bash"
 for part in machines processes faults damage overload rounds checks; do . "$trials/campaign/$part.bash"; done
 # When this process ends, Linux kills all others of the run, and removes its mounts, networks and files.
 trap - EXIT

@@ -10,7 +10,7 @@
 #   FAULTS    the kinds to draw from           SETTINGS  further -D options for the members
 #   OUT       an empty directory for the journal and the logs (a new one in target/campaign)
 [ -z "${OUT:-}" ] || OUT=$(readlink -m "$OUT")
-. "$(dirname "$0")/../common.bash"
+. "$(dirname "$0")/../lib/common.bash"
 . "$trials/campaign/draw.bash"
 needs root ip nft xfs_io mkfs.ext4 losetup setpriv curl jq
 draw_features

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs the campaign with consecutive seeds, in turn with three and five members: seeds.sh FIRST COUNT
 # It takes the variables of run.sh apart from SEED, MEMBERS and OUT, and exits with 1 unless each seed was good.
-. "$(dirname "$0")/../common.bash"
+. "$(dirname "$0")/../lib/common.bash"
 [[ $# = 2 && "$1 $2" =~ ^[1-9][0-9]*\ [1-9][0-9]*$ ]] || { echo "usage: seeds.sh FIRST COUNT" >&2; exit 2; }
 if [ "${OLD_MEMBER:-}" != 0 ]; then
     earlier_release "$last_release"

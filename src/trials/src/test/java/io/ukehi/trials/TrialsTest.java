@@ -28,7 +28,7 @@ class TrialsTest
     void shouldBeGood(final String script, final String verdict, @TempDir final Path directory) throws Exception
     {
         final Path output = directory.resolve("output.txt");
-        final ProcessBuilder builder = new ProcessBuilder(Path.of(script).toAbsolutePath().toString())
+        final ProcessBuilder builder = new ProcessBuilder(Path.of("scenarios", script).toAbsolutePath().toString())
             .redirectErrorStream(true).redirectOutput(output.toFile());
         builder.environment().putAll(Map.of("JAVA_HOME", System.getProperty("java.home"), "LOGS", "1"));
         final Process trial = builder.start();
