@@ -5,7 +5,7 @@
     <parent><groupId>io.ukehi</groupId><artifactId>ukehi-parent</artifactId><version>0.7.0-SNAPSHOT</version><relativePath>../..</relativePath></parent>
     <artifactId>ukehi-trials</artifactId>
     <name>Ukehi trials</name>
-    <description>Compiles the programs of the trials, and runs those that every change must pass. Only the profile "stress" builds it.</description>
+    <description>Compiles the programs of the trials, and runs two scenarios as long tests. Only the profile "stress" builds it.</description>
 
     <properties>
         <maven.install.skip>true</maven.install.skip>

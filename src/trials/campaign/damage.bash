@@ -70,14 +70,7 @@ wipe()
 )
 
 # Repeats a change of members until it succeeds: insist ARGUMENT...
-insist()
-{
-    until operator members "$@"; do
-        # An attempt that seemed to fail may have removed the member. Only the last release then refuses a repetition.
-        [[ $OLD_MEMBER = 0 || $1 != remove || $said != *"there is no member"* ]] || return 0
-        sleep 0.5
-    done
-}
+insist() { until operator members "$@"; do sleep 0.5; done; }
 
 fault_fliplog() { (damage_log); return_permit; }
 fault_flipsnapshot() { (damage_snapshot); return_permit; }

@@ -12,7 +12,7 @@ lasts()
 
 operator()
 {
-    local code
+    local code said
     said=$(ukehi "$@" 2>&1)
     code=$?
     say "  ukehi $*: $code:" $said

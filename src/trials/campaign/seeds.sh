@@ -1,12 +1,8 @@
 #!/usr/bin/env bash
-# Runs the campaign with consecutive seeds, in turn with three and five members: seeds.sh FIRST COUNT
+# Runs the campaign with consecutive seeds, odd ones with three members and even ones with five: seeds.sh FIRST COUNT
 # It takes the variables of run.sh apart from SEED, MEMBERS and OUT, and exits with 1 unless each seed was good.
 . "$(dirname "$0")/../lib/common.bash"
 [[ $# = 2 && "$1 $2" =~ ^[1-9][0-9]*\ [1-9][0-9]*$ ]] || { echo "usage: seeds.sh FIRST COUNT" >&2; exit 2; }
-if [ "${OLD_MEMBER:-}" != 0 ]; then
-    earlier_release "$last_release"
-    export OLD=$old
-fi
 trap 'exit 130' INT
 
 run() { SEED=$seed MEMBERS=$size OUT='' CHECKOUT=$tree setpriv --pdeathsig TERM "$trials/campaign/run.sh"; }
@@ -14,7 +10,7 @@ run() { SEED=$seed MEMBERS=$size OUT='' CHECKOUT=$tree setpriv --pdeathsig TERM 
 needs setpriv
 results=()
 for ((seed = $1; seed < $1 + $2; seed++)); do
-    size=$(((seed - $1) % 2 ? 5 : 3))
+    size=$((seed % 2 ? 3 : 5))
     run
     code=$?
     # An overloaded run has shown nothing about the time of a recovery, so its seed gets one more.

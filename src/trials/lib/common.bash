@@ -5,7 +5,7 @@
 #   LOGS=1    prints the end of what the members said
 set -u
 arguments=("$@")
-last_release=7c5bded2
+last_release=e752b585
 [ -z "${OLD:-}" ] || OLD=$(cd "$OLD" && pwd) || exit 2
 trials=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 script_dir=$(cd "$(dirname "$0")" && pwd)
@@ -15,7 +15,7 @@ jar=$(jar_of "$tree")
 jdk=$(grep -lsE 'JAVA_VERSION="(2[1-9]|[3-9][0-9])' "${JAVA_HOME:-/none}/release" /usr/lib/jvm/*/release | head -n 1)
 jdk=${jdk%/release}
 [ -n "$jar" ] || { echo "there is no jar in $tree/engine/target: run ./ukehi --version there" >&2; exit 2; }
-[ -n "$jdk" ] || { echo "no JDK of at least 21: set JAVA_HOME" >&2; exit 2; }
+[ -n "$jdk" ] || { echo "this trial needs a JDK of at least 21 in JAVA_HOME" >&2; exit 2; }
 
 PORT=${PORT:-25000}
 export UKEHI_NO_BUILD=1
@@ -32,8 +32,10 @@ failed=0
 
 good() { echo "good: $*"; }
 bad() { echo "BAD: $*"; failed=1; }
+# Prints a figure. .ci/measure puts those with the same subject side by side: measured "SUBJECT: FIGURE"
+measured() { echo "measured: $*"; }
 
-# Ends a trial that this machine cannot run. all.sh and TrialsTest know it by these words.
+# Ends a trial that this machine cannot run. The scripts in .ci and TrialsTest know it by these words.
 lacks() { echo "this trial needs $*" >&2; exit 2; }
 
 # A need is "root", a program, or a variable with the path of a program.
@@ -48,17 +50,27 @@ needs()
     done
 }
 
-# Builds a release from this repository's history, and sets "old" to its tree: earlier_release COMMIT
+# Sets "old" to the built tree of a release from this repository's history: earlier_release COMMIT
+# The build stays in target/releases. It counts only once it has the file "built", so an interrupted one begins anew.
 earlier_release()
 {
-    old=${OLD:-$work/release}
-    [ -z "${OLD:-}" ] || return 0
-    git -C "$trials" cat-file -e "$1^{commit}" 2> git.txt ||
+    local root=${trials%/src/trials}
+    old=${OLD:-$root/target/releases/$1}
+    [[ -z ${OLD:-} && ! -e $old/built ]] || return 0
+    needs flock
+    git -C "$root" cat-file -e "$1^{commit}" 2> git.txt ||
         lacks "the commit $1, or its built tree in OLD ($(head -n 1 git.txt))"
-    mkdir "$old"
-    git -C "$trials/../.." archive "$1" | tar -x -C "$old"
-    (cd "$old" && JAVA_HOME=$jdk ./mvnw -B -q -Dmaven.test.skip=true -Dcheckstyle.skip -pl engine -am package) \
-        > release.txt 2>&1 || { bad "$1 does not build: $(tail -n 5 release.txt)"; exit; }
+    mkdir -p "${old%/*}"
+    (
+        set -o pipefail
+        # Maven inherits the lock, so the next trial also waits for a build that has outlived its own trial.
+        flock 9 || exit
+        [ ! -e "$old/built" ] || exit 0
+        rm -rf "$old" && mkdir "$old" && cd "$old" && git -C "$root" archive "$1" | tar -x || exit
+        # The build ends before the JVM's second compiler has paid for itself.
+        JAVA_HOME=$jdk MAVEN_OPTS="-XX:TieredStopAtLevel=1 -Xms512m ${MAVEN_OPTS:-}" ./mvnw -B -q -pl engine -am \
+            -D{maven.test,maven.source,checkstyle,enforcer}.skip=true package && touch built
+    ) > release.txt 2>&1 9> "$old.lock" || { bad "$1 does not build: $(tail -n 5 release.txt)"; exit; }
 }
 
 # The list of members, and of where they take clients: members 1 2 3
@@ -122,7 +134,7 @@ compile()
 {
     classes=$work/classes
     "$jdk/bin/javac" -J-XX:TieredStopAtLevel=1 -proc:none -cp "$jar:$tree/engine/target/lib/*" -d "$classes" \
-        "$script_dir/$1" || exit 2
+        "$script_dir/$1" || { bad "$1 does not compile"; exit; }
     use_engine "$tree"
 }
 # Sets "jvm" to the command that runs the compiled program with the engine of a built tree: use_engine TREE

@@ -9,23 +9,38 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
-/** The trials that every change must pass. */
+/** The scenarios that run with the long tests. */
+@EnabledOnOs(OS.LINUX)
 class TrialsTest
 {
     private static final int CANNOT_RUN = 2;
+    /** JUnit waits a minute longer, so that a script that hangs fails with its output. */
     private static final long TIMEOUT_MINUTES = 15;
 
-    @ParameterizedTest
-    @CsvSource({"rolling-upgrade.sh, writes are there", "relay-kills.sh, each once and in order"})
+    @Test
     @Tag("long")
-    @EnabledOnOs(OS.LINUX)
-    void shouldBeGood(final String script, final String verdict, @TempDir final Path directory) throws Exception
+    @Tag("smoke")
+    @Timeout(value = TIMEOUT_MINUTES + 1, unit = TimeUnit.MINUTES)
+    void shouldLoseNothingInARollingUpgrade(@TempDir final Path directory) throws Exception
+    {
+        assertGood("rolling-upgrade.sh", "writes are there", directory);
+    }
+
+    @Test
+    @Tag("long")
+    @Timeout(value = TIMEOUT_MINUTES + 1, unit = TimeUnit.MINUTES)
+    void shouldRelayEachCommandOnceThroughKills(@TempDir final Path directory) throws Exception
+    {
+        assertGood("relay-kills.sh", "each once and in order", directory);
+    }
+
+    private static void assertGood(final String script, final String verdict, final Path directory) throws Exception
     {
         final Path output = directory.resolve("output.txt");
         final ProcessBuilder builder = new ProcessBuilder(Path.of("scenarios", script).toAbsolutePath().toString())
