@@ -5,10 +5,13 @@ unset UKEHI_DRIVER_MODE UKEHI_IDLE_STRATEGY UKEHI_ELECTION_TIMEOUT_MIN UKEHI_ELE
 
 unpack()
 {
+    # The directory may still have the package of an earlier version.
+    local version=${jar##*/ukehi-engine-}
+    local package=$tree/src/packages/target/ukehi-${version%.jar}.tar.gz benchmarks=$tree/benchmarks/target/benchmarks.jar
+    [[ -f $package && -f $benchmarks ]] || lacks "the package: run ./mvnw -DskipTests package in $tree"
     mkdir package
-    tar xzf "$tree"/src/packages/target/ukehi-*.tar.gz -C package --strip-components 1 &&
-        cp "$tree/benchmarks/target/benchmarks.jar" package ||
-        { bad "there is no package: run ./mvnw -DskipTests install in $tree"; exit; }
+    tar xzf "$package" -C package --strip-components 1 && cp "$benchmarks" package ||
+        { bad "$package cannot be unpacked"; exit; }
     # From here on "ukehi" and "start" run the package.
     tree=$work/package/bin
 }
@@ -52,7 +55,7 @@ medians()
 {
     for file in "${@:3}"; do
         read -r rate p50 p99 <<< "$(for column in 1 2 3; do cut -d ' ' -f $column "$file" | median; done | xargs)"
-        good "${file%.txt} in flight: $rate $1/s, p50 $p50 $2, p99 $p99 $2; rounds: $(paste -sd ';' "$file")"
+        measured "${file%.txt} in flight: $rate $1/s, p50 $p50 $2, p99 $p99 $2; rounds: $(paste -sd ';' "$file")"
     done
 }
 

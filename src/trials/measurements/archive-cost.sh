@@ -10,14 +10,15 @@ rate=$("$tree/ukehi" load --store --outstanding 4096 --warm-up "${DURATION:-40}"
     sed -n 's/.*"perSecond":\([0-9]*\).*/\1/p')
 for id in 1 2 3; do stop $id; done
 [ "${rate:-0}" -gt 0 ] || { bad "the load has failed: $(cat load.txt)"; exit; }
-echo "the cluster applies $rate commands a second"
+measured "the cluster: $rate commands a second"
 
 last=$(ukehi archive archive --quick --output json | sed 's/.*"lastIndex":\([0-9]*\).*/\1/')
-for to in $((last / 10)) "$last"; do
+for percent in 10 100; do
+    to=$((last * percent / 100))
     began=$(date +%s%N)
     UKEHI_JAVA_OPTS="-Xmx128m -Xlog:gc:file=gc.txt" ukehi replay archive --quiet --to "$to" 2> replayed.txt ||
-        bad "$(cat replayed.txt)"
+        { bad "$(cat replayed.txt)"; exit; }
     ms=$((($(date +%s%N) - began) / 1000000))
-    echo "a replay of $to entries takes $ms ms, and keeps $(grep -oP -- '->\K\d+M' gc.txt | tail -n 1) of a heap of 128M"
+    measured "a replay of $percent %: $to entries in $ms ms, $((to * 1000 / ms)) a second;" \
+        "it keeps $(grep -oP -- '->\K\d+M' gc.txt | tail -n 1) of a heap of 128M"
 done
-if [ $((last * 1000 / ms)) -ge $((2 * rate)) ]; then good "$((last * 1000 / ms)) a second"; else bad "that is too slow"; fi

@@ -21,7 +21,7 @@ measure()
     local text="$*: heap $heap of $(planned heap), direct memory $direct of $(planned 'direct memory'),"
     text+=" shared memory $shared of $(planned 'shared memory') MiB"
     if [ "$heap" -le "$(planned heap)" ] && [ "$direct" -le "$(planned 'direct memory')" ] &&
-        [ "$shared" -le "$(planned 'shared memory')" ]; then good "$text"; else bad "$text"; fi
+        [ "$shared" -le "$(planned 'shared memory')" ]; then measured "$text"; else bad "$text"; fi
 }
 
 for count in ${COUNTS:-12 128 1000}; do

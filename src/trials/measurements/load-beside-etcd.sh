@@ -5,7 +5,6 @@
 . "$(dirname "$0")/../lib/measure.bash"
 needs root ip curl etcd BENCHMARK
 hosts "$0"
-unpack
 name_hosts
 etcd --version | head -n 1
 

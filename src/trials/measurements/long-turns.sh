@@ -4,10 +4,8 @@
 # are enough to decide the 99th percentile. Needs perf, and the right to sample all CPUs.
 set -euo pipefail
 
-if [ $# = 0 ] || ! command -v perf > /dev/null; then
-    echo "usage: long-turns.sh COMMAND...; needs perf" >&2
-    exit 2
-fi
+[ $# -gt 0 ] || { echo "this trial needs a command to watch: long-turns.sh COMMAND..." >&2; exit 2; }
+command -v perf > /dev/null || { echo "this trial needs perf" >&2; exit 2; }
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 

@@ -21,6 +21,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 class IpcCommands implements ReplyListener
 {
     private static final UnsafeBuffer KEY = new UnsafeBuffer("count".getBytes());
+    /** An election takes far less, and a client that waits for Aeron to give up on the dead driver takes 10 s. */
+    private static final long OUTAGE_MS = 5000;
 
     private final KvReplyDecoder reply = new KvReplyDecoder();
     private long answered;
@@ -64,7 +66,7 @@ class IpcCommands implements ReplyListener
         final long stored = new UnsafeBuffer(ByteBuffer.wrap(new KvClient(client).get(KEY.byteArray()))).getLong(0);
         final long silenceMs = TimeUnit.NANOSECONDS.toMillis(longestSilenceNs);
         System.out.printf("%,d commands, each once and in order; the longest silence was %d ms%n", sent, silenceMs);
-        if (stored != sent || sessionId != client.sessionId() || silenceMs > 1000)
+        if (stored != sent || sessionId != client.sessionId() || silenceMs > OUTAGE_MS)
         {
             throw new IllegalStateException("the count is " + stored + " of " + sent + ", session " + sessionId +
                 " has become " + client.sessionId() + ", and the longest silence was " + silenceMs + " ms");

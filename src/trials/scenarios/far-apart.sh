@@ -1,130 +1,21 @@
 #!/usr/bin/env bash
 # Members with default settings on hosts that are far apart. Needs root, and a C compiler for far-network.c.
 #
-#   far-apart.sh speed [MS...]       times of commands and reads, and 200 MB to a new member, at these one-way delays
+#   far-apart.sh join [MS...]        commands, reads, and 200 MB to a new member, at these one-way delays. The default
 #   far-apart.sh elections SECONDS   six clusters side by side: 20, 50 and 80 ms, without loss and with 1 %
 #   far-apart.sh take-over [RUNS]    the site of the voters is killed, and that of the learners takes over
 #
-# RATE is what each host can send, in Mbit/s (1000). LOSS is for "speed", in packets of a million (0).
+# lib/far.bash lists the variables.
+. "$(dirname "$0")/../lib/far.bash"
 
-. "$(dirname "$0")/../lib/common.bash"
-needs root ip cc
-[ -c /dev/net/tun ] || lacks /dev/net/tun
-# The hosts end with the trial's own mounts, and nothing else on the machine sees them.
-mounts "$0" --net
-unset UKEHI_DRIVER_MODE UKEHI_IDLE_STRATEGY UKEHI_ELECTION_TIMEOUT_MIN UKEHI_ELECTION_TIMEOUT_MAX
-RATE=${RATE:-1000}
-mkdir -p /run/netns && mount -t tmpfs tmpfs /run/netns && ip link set lo up || exit 2
-cc -O2 -o far-network "$trials/lib/far-network.c" || exit 2
-declare -A inputs
+on_answered() { good "$1 ms: $2 requests are answered"; }
+on_joined() { good "$1 ms: a new member has 200 MB of $2 and votes, with $(grep -c '^member 4 has' add.log) lines of progress"; }
+on_written() { good "$1 ms: a client has written 16 MB"; }
 
-now_ms() { date +%s%3N; }
-# delay NAME MS [LOSS [HOST that sends nothing]]
-delay() { echo "$2 ${3:-0} $RATE ${4:-0}" >&"${inputs[$1]}"; }
-
-# Makes the hosts NAME1 and following, at 10.77.0.1 and following: lan NAME HOSTS MS [LOSS]
-lan()
-{
-    local host input
-    exec {input}> >(exec ./far-network "far$1" "$2")
-    pids[$1]=$! inputs[$1]=$input
-    delay "$1" "${@:3}"
-    for host in $(seq "$2"); do
-        ip netns add "$1$host" && await 5 ip link set "far$1$host" netns "$1$host" name far0 2> /dev/null ||
-            { bad "there is no host $1$host"; exit; }
-        ip -n "$1$host" address add "10.77.0.$host/24" dev far0
-        ip -n "$1$host" link set lo up
-        ip -n "$1$host" link set far0 txqueuelen 10000 up
-    done
-}
-
-# Member N is on host N, unless host_of says otherwise.
-host_of() { echo "$1"; }
-members() { for id; do echo "$id=10.77.0.$(host_of "$id"):900$id:910$id"; done | paste -sd, -; }
-clients() { for id; do echo "$id=10.77.0.$(host_of "$id"):910$id"; done | paste -sd, -; }
-
-# node LAN ID MEMBERS [SETTING=VALUE...]
-node()
-{
-    ip netns exec "$1$(host_of "$2")" env UKEHI_MEMBER_ID="$2" UKEHI_MEMBERS="$3" UKEHI_DATA_DIR="$work/$1$2" \
-        UKEHI_HTTP_ENDPOINT=off "${@:4}" "$tree/ukehi" node >> "$work/$1$2.log" 2>&1 &
-    pids[$1$2]=$!
-}
-
-# Runs the command line or FarClient on a host: on LAN+HOST ARGUMENT...
-on() { ip netns exec "$1" timeout -k 5 200 "$tree/ukehi" "${@:2}"; }
-java_client=("$jdk/bin/java" --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED -XX:TieredStopAtLevel=1 -Xmx128m
-    -cp "$work:$jar:$tree/engine/target/lib/*" FarClient)
-client() { ip netns exec "$1" timeout -k 5 200 "${java_client[@]}" "${@:2}"; }
 writer() { ip netns exec "$1" "${java_client[@]}" "$2" write "${@:3}" > "$1.written" 2> "$1-client.log" & pids[$1-client]=$!; }
-"$jdk/bin/javac" -proc:none -d "$work" -cp "$jar:$tree/engine/target/lib/*" "$trials/lib/FarClient.java" || exit 2
-
-leads() { on "$1" status -e "$2" 2> /dev/null | grep -q ' leader '; }
 has_written() { [ -e "$1.written" ] && [ "$(wc -l < "$1.written")" -ge "$2" ]; }
 # The highest term of the members: term LAN+HOST ENDPOINTS
 term() { on "$1" status -e "$2" --output json | grep -o '"term": *[0-9]*' | tr -dc '0-9\n' | sort -n | tail -n 1; }
-
-requests()
-{
-    local kind us trips count=0
-    while read -r kind us; do
-        # Without ukehi.read.lease a lease read is a linearizable one.
-        case $kind in stale) trips=1 ;; follower) trips=3 ;; *) trips=2 ;; esac
-        local text="$1 ms: $kind $((us / 1000)) ms, $((us * 100 / (trips * 2 * $1 * 1000))) % of $trips round trips"
-        if [ "$us" -le $((trips * 2 * $1 * 1100)) ]; then good "$text"; else bad "$text"; fi
-        count=$((count + 1))
-    done < <(client s5 "$(clients 1 2 3)" times)
-    [ "$count" = 5 ] || bad "$1 ms: only $count of 5 kinds of requests were answered"
-}
-
-# A new member gets 200 MB and becomes a voter: join MS WHAT
-join()
-{
-    local began ms text least=$((RATE * 75 < 10000 ? RATE * 75 : 10000))
-    node s 4 "$(members 4)" UKEHI_JOINING=true
-    await 20 grep -qs . s4.log
-    began=$(now_ms)
-    if on s1 members add "$(members 4)" -e "$(clients 1 2 3)" > add.log 2>&1; then
-        ms=$(($(now_ms) - began))
-        text="$1 ms: a new member has 200 MB of $2 and votes after $ms ms: $((200000000 / ms)) kB/s"
-        text+=", with $(grep -c '^member 4 has' add.log) lines of progress"
-        if [ $((200000000 / ms)) -ge "$least" ]; then good "$text"; else bad "$text"; fi
-    else
-        bad "$1 ms, $2: $(tail -n 1 add.log)"
-    fi
-    on s1 members remove 4 -e "$(clients 1 2 3)" > /dev/null
-    stop s4
-    rm -rf s4 s4.log
-}
-
-speed()
-{
-    local id ms all; all=$(clients 1 2 3)
-    # The store takes half of the direct memory.
-    export UKEHI_JAVA_OPTS=-Xmx1g
-    lan s 5 0
-    for id in 1 2 3; do node s "$id" "$(members 1 2 3)"; done
-    await 40 leads s5 "$all" || { bad "there is no leader"; exit; }
-    RATE=0 delay s 0
-    client s5 "$all" fill 3200 62500 > /dev/null || { bad "the values were not stored"; exit; }
-    for ms; do
-        delay s "$ms" "${LOSS:-0}"
-        # The members believe in a longer round trip after four samples.
-        sleep 5
-        requests "$ms"
-        join "$ms" log
-    done
-    # The leader removes log that is 10,000 entries before its snapshot.
-    RATE=0 delay s 0
-    client s5 "$all" fill 15000 8 > /dev/null
-    on s5 snapshot 1 2 3 -e "$all" > /dev/null 2> snapshot.log || bad "no snapshot: $(tail -n 1 snapshot.log)"
-    for ms; do
-        delay s "$ms" "${LOSS:-0}"
-        sleep 5
-        join "$ms" snapshot
-    done
-    echo "$ms ms: a client writes 16 MB in $(client s5 "$all" fill 1000 16000) ms"
-}
 
 elections()
 {
@@ -224,9 +115,9 @@ take_over()
     done
 }
 
-case ${1:-speed} in
-    speed) if [ $# -gt 1 ]; then speed "${@:2}"; else speed 20 50 80; fi ;;
+case ${1:-join} in
+    join) requests_and_joins "${@:2}" ;;
     elections) elections "${2:?how many seconds}" ;;
     take-over) take_over "${2:-10}" ;;
-    *) echo "speed, elections or take-over, not $1" >&2; failed=2 ;;
+    *) echo "join, elections or take-over, not $1" >&2; failed=2 ;;
 esac

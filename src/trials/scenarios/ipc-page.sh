@@ -53,6 +53,7 @@ run driver 5 1
 sleep 1
 before=$SECONDS
 goes_on . "it goes on after the driver was killed"
+# A client that waits for Aeron to give up on the dead driver takes 10 s.
 [ $((SECONDS - before)) -le 5 ] || bad "that took $((SECONDS - before)) s"
 goes_on 1 "it returns to member 1"
 end_client

@@ -22,7 +22,8 @@ if [ "${1:-}" = c ]; then
     program=(./counter)
 else
     libraries=$(printf '%s:' "$tree"/engine/target/lib/{aeron-client,aeron-annotations,agrona,ukehi-codecs}-*.jar)
-    "$jdk/bin/javac" -J-XX:TieredStopAtLevel=1 -cp "$libraries" -d example "$example"/java/com/example/relay/* || exit 2
+    "$jdk/bin/javac" -J-XX:TieredStopAtLevel=1 -cp "$libraries" -d example "$example"/java/com/example/relay/* ||
+        { bad "the example does not compile"; exit; }
     program=("${jvm[@]:0:4}" -cp "${libraries}example" com.example.relay.RelayCounter)
 fi
 

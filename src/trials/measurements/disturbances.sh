@@ -1,0 +1,17 @@
+#!/usr/bin/env bash
+# Measures how long clients wait beside a hostile client, and while members change, hand over the leadership or crash.
+# Two tests play these situations, and print their latencies.
+. "$(dirname "$0")/../lib/common.bash"
+# The tests choose their own settings.
+unset "${!UKEHI_@}"
+
+# Maven runs in a copy, because the tree may be the kept build of a release, which other trials rely on.
+mkdir source
+tar -C "$tree" --exclude=./{.git,.ukehi,target} -c . | tar -C source -x
+(cd source && JAVA_HOME=$jdk ./mvnw -B test -pl engine -am -Dcheckstyle.skip -Dmaven.main.skip \
+    -Dsurefire.failIfNoSpecifiedTests=false -Dtest=HostileClientTest,MembershipProcessTest) > tests.log 2>&1 ||
+    bad "the tests have failed: $(grep -m 5 -F '[ERROR]' tests.log)"
+
+# The tests of 0.6.0 do not mark their figures.
+grep '^measured: ' tests.log || sed -nE '/^\[/d; / p50 |longest gap/s/^/measured: /p' tests.log | grep . ||
+    bad "the tests have printed no figures"
