@@ -58,7 +58,7 @@ has_archive() { http "$1" /status | jq -e '.archiveProblem == null and .archived
 check_states()
 {
     local states id index digest replayed
-    await 30 are_equal || { bad "the members end with these indexes and digests:" $states; return; }
+    await 30 are_equal || { bad "the members end with these indexes and digests: ${states//$'\n'/ }"; return; }
     read -r index digest <<< "$states"
     # One writer is enough for the replay, so each member must show that it could be the one.
     for id in $ids; do await 30 has_archive "$id" || bad "member $id cannot archive: $(http "$id" /status)"; done

@@ -33,7 +33,7 @@ flip()
     offset=$(((RANDOM << 15 | RANDOM) % $(stat -c %s "$file")))
     [[ $file != *.manifest ]] || offset=$((offset % 200))
     byte=$(od -An -tu1 -j "$offset" -N1 "$file")
-    printf "\\$(printf %o $((byte ^ bit)))" | dd of="$file" bs=1 seek="$offset" conv=notrunc,fsync status=none
+    printf %b "\\0$(printf %o $((byte ^ bit)))" | dd of="$file" bs=1 seek="$offset" conv=notrunc,fsync status=none
     say "  flipped bit $bit at $offset of $file"
 }
 

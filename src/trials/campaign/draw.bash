@@ -15,7 +15,7 @@ draw()
     hash=$(sha256sum <<< "$SEED $name")
     export "$name=${!name:-${values[16#${hash:0:8} % ${#values[@]}]}}"
     printf '%s\n' "${values[@]}" | grep -qxF -- "${!name}" ||
-        lacks "one of these values in $name:" $(printf '%s\n' "${values[@]}" | sort -u)
+        lacks "one of these values in $name: $(printf '%s\n' "${values[@]}" | sort -u | xargs)"
     drawn+=" $name=${!name}"
 }
 
@@ -31,6 +31,7 @@ draw_features()
     draw KILL_CLIENTS 0 1
     draw ARCHIVE_FAULTS none full absent both
     # Half of the seeds have no such member.
+    # shellcheck disable=SC2046 # Each value is a word.
     draw OLD_MEMBER $(seq "$MEMBERS" | sed 's/$/ 0/')
     draw SHORT_LOG 0 1
 }

@@ -15,7 +15,7 @@ operator()
     local code said
     said=$(ukehi "$@" 2>&1)
     code=$?
-    say "  ukehi $*: $code:" $said
+    say "  ukehi $*: $code: ${said//$'\n'/ }"
     return "$code"
 }
 
@@ -133,6 +133,7 @@ cut_power()
     done
 }
 fault_power() { cut_power "$m"; lasts $((ms / 2)); }
+# shellcheck disable=SC2086 # Each member is a word.
 fault_blackout() { cut_power $ids; }
 
 fill_disk()

@@ -1,4 +1,5 @@
 # One run of the campaign. run.sh starts it as the first process of new namespaces, with the features in its environment.
+# shellcheck disable=SC2317 # The sourced parts call these functions.
 [ $$ = 1 ] && [ -n "${IMAGE_NAME:-}" ] || { echo "start the campaign with run.sh" >&2; exit 2; }
 . "$(dirname "$0")/../lib/common.bash"
 for part in machines processes faults damage overload rounds checks; do . "$trials/campaign/$part.bash"; done

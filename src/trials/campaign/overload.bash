@@ -19,7 +19,9 @@ slowest_start()
 # Sets load, steal_percent and start_ms for the time since an earlier moment: measure_machine TICKS TIME
 measure_machine()
 {
-    local before=($1) after=($(cpu_ticks))
+    local before after
+    read -ra before <<< "$1"
+    read -ra after < <(cpu_ticks)
     steal_percent=$((100 * (after[0] - before[0]) / (after[1] - before[1] + 1)))
     read -r load _ < /proc/loadavg
     load=${load%.*}

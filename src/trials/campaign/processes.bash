@@ -1,7 +1,7 @@
 # The processes of a run: their settings, and the loops that start them again. A process is named by its member's id,
 # or "clients". NAME.pid exists while it runs, and NAME.expected says that a fault has ended it.
 export JAVA_HOME=$jdk UKEHI_JAVA_OPTS=-XX:TieredStopAtLevel=1
-jvm=("$jdk/bin/java" --add-opens=java.base/{jdk.internal.misc,sun.nio.ch}=ALL-UNNAMED -Xlog:disable
+jvm=("$jdk/bin/java" --add-opens=java.base/{jdk.internal.misc,sun.nio.ch}"=ALL-UNNAMED" -Xlog:disable
     -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData -Xmx256m "-XX:ErrorFile=$OUT/crash-%p.log")
 settings=(-Dukehi.{read.lease=true,segment.length=64k,max.command.length=16k,snapshot.length=384k,keys.retention=120s})
 [ "$SHORT_LOG" = 0 ] || settings+=(-Dukehi.snapshot.{tail.entries=50,lag.entries=200,transfer.rate=4m})
@@ -17,7 +17,7 @@ class_path() { echo "$work/$1/engine.jar:$work/$1/lib/*:$work/campaign.jar"; }
 prepare_build()
 {
     local alone
-    cp "$(ls "$2"/engine/target/ukehi-engine-*.jar | grep -v -E 'tests|sources|javadoc' | head -n 1)" "$1/engine.jar" &&
+    cp "$(jar_of "$2")" "$1/engine.jar" &&
         cp -r "$2/engine/target/lib" "$1" || return
     "${jvm[@]}" -cp "$(class_path "$1")" -XX:ArchiveClassesAtExit="$1/classes.jsa" "${settings[@]}" \
         -Dukehi.{member.id=1,members=1=localhost:9001:9101,http.endpoint=localhost} \
@@ -36,11 +36,12 @@ prepare_processes()
         "$trials"/campaign/*.java && "$jdk/bin/jar" cf campaign.jar -C classes . && prepare_build new "$tree" || return
     [ "$OLD_MEMBER" = 0 ] || prepare_build old "$OLD" || return
     for id in $ids; do
-        echo "-Dukehi.members=$(for id in $ids; do address "$id"; done | paste -sd, -)" > "$id.members"
+        echo "-Dukehi.members=$(for peer in $ids; do address "$peer"; done | paste -sd, -)" > "$id.members"
         : > "$OUT/member$id.log"
     done
     export UKEHI_CLIENT_ENDPOINTS=$(for id in $ids; do echo "$id=10.77.0.$id:9101"; done | paste -sd, -)
     [ "$SECURE" = 1 ] || return 0
+    # shellcheck disable=SC2046,SC2086 # Each member is a word.
     ukehi certificates pki $(printf 'host%s:member ' $ids) shop:write ops:admin > "$OUT/certificates.txt" 2>&1 &&
         export UKEHI_CLIENT_SECURITY_DIR=$work/pki/ops
 }
@@ -51,6 +52,7 @@ member_options()
     local modes=(SYSTEM_CALL MAPPED) mode=$WRITE_MODE
     [ "$mode" != CHANGING ] || mode=${modes[RANDOM % 2]}
     stamp START "$mode" >> "$OUT/member$1.log"
+    # shellcheck disable=SC2046,SC2086 # The file and SETTINGS have several options.
     printf '%s\n' -cp "$(class_path "$(build_of "$1")")" "-XX:SharedArchiveFile=$(build_of "$1")/classes.jsa" \
         "${settings[@]}" $(< "$1.members") -Dukehi.{member.id="$1",write.mode="$mode",http.endpoint="10.77.0.$1"} \
         -Dukehi.{data.dir="$work/disk$1/data",aeron.dir="$work/shm$1/aeron",archive.dir="$work/archive"} ${SETTINGS:-}
@@ -91,6 +93,7 @@ supervise_member()
     while exec 7> "$1.lock" && flock 7 && [ ! -e over ]; do
         rm -f "$1.expected"
         mapfile -t options < <(member_options "$1")
+        # shellcheck disable=SC2016 # The inner shell expands this.
         nsenter --net="$1.net" unshare --mount --propagation slave \
             sh -c 'mount --bind "$0" /proc/sys/kernel/random/boot_id && exec "$@"' "$1.boot" \
             "${jvm[@]}" "${options[@]}" campaign.Member >> "$OUT/member$1.log" 2>&1 7>&- &

@@ -1,4 +1,5 @@
 # The rounds of a run: faults that overlap, and then the healing.
+# shellcheck disable=SC2030,SC2031 # Each fault seeds RANDOM only for its own subshell.
 promise_ms=30000
 patience_s=120
 longest_commit_ms=0 longest_status_ms=0
@@ -7,10 +8,11 @@ drawn_kinds=()
 [ "$KILL_CLIENTS" = 0 ] || drawn_kinds+=(killclients)
 [[ ! $ARCHIVE_FAULTS =~ full|both ]] || drawn_kinds+=(archivefull)
 [[ ! $ARCHIVE_FAULTS =~ absent|both ]] || drawn_kinds+=(archiveabsent)
+# shellcheck disable=SC2206 # Each kind is a word.
 kinds=(${FAULTS:-kill kill restart pause pause isolate oneway partial loss duplicate link client power power blackout
     fliplog fliplog flipsnapshot full full transfer transfer readd lostdisk learner ambush ambush} "${drawn_kinds[@]}")
 for kind in "${kinds[@]}"; do
-    declare -F "fault_$kind" > /dev/null || lacks "kinds of these in FAULTS:" $(compgen -A function fault_ | cut -c7-)
+    declare -F "fault_$kind" > /dev/null || lacks "kinds of these in FAULTS: $(compgen -A function fault_ | cut -c7- | xargs)"
 done
 
 # Begins a fault in the background: strike KIND
@@ -21,7 +23,7 @@ strike()
     # Faults that pile up on one member leave a majority that can work.
     if ((aim < 3)); then m=$(leader); elif ((aim < 8)); then m=${victim:-$m}; fi
     victim=$m o=$((1 + (m + o) % MEMBERS))
-    ! is_damage "$kind" || take_permit "$kind" || kind=kill
+    ! is_damage "$kind" || take_permit "$kind" || kind='kill'
     say "FAULT $kind member $m, other $o, $ms ms"
     (RANDOM=$seed; "fault_$kind") &
     is_damage "$kind" || faults+=($!)

@@ -27,6 +27,7 @@ echo "drawn: $drawn" | tee "$OUT/drawn.txt"
 
 # The run has its own network, mounts and processes, which end with this script even if SIGKILL ends that.
 export CHECKOUT=$tree OUT IMAGE_NAME=campaign-${work##*.}
+# shellcheck disable=SC2016 # The inner shell expands this.
 setpriv --pdeathsig KILL unshare --net --mount --pid --fork --kill-child --mount-proc \
     sh -c 'mount -t tmpfs campaign /dev/shm && TMPDIR=/dev/shm exec bash "$0"' "$trials/campaign/inside.bash"
 code=$?

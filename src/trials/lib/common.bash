@@ -10,7 +10,13 @@ last_release=e752b585
 trials=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 script_dir=$(cd "$(dirname "$0")" && pwd)
 tree=$(cd "${CHECKOUT:-$trials/../..}" && pwd) || exit 2
-jar_of() { ls "$1"/engine/target/ukehi-engine-*.jar 2> /dev/null | grep -v -E 'tests|sources|javadoc' | head -n 1; }
+jar_of()
+{
+    local file
+    for file in "$1"/engine/target/ukehi-engine-*.jar; do
+        [[ ! -e $file || ${file##*/} =~ tests|sources|javadoc ]] || { echo "$file"; return; }
+    done
+}
 jar=$(jar_of "$tree")
 jdk=$(grep -lsE 'JAVA_VERSION="(2[1-9]|[3-9][0-9])' "${JAVA_HOME:-/none}/release" /usr/lib/jvm/*/release | head -n 1)
 jdk=${jdk%/release}
@@ -125,6 +131,7 @@ are_quiet() { [ "$(ukehi status | grep -cE 'takes plain datagrams: .*none for [1
 # Runs a Java program of the script's directory against the jars: java SECONDS FILE [ARGUMENT...]
 java()
 {
+    # shellcheck disable=SC2086 # JAVA_FLAGS has several words.
     timeout -s KILL "$1" "$jdk/bin/java" --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED -XX:TieredStopAtLevel=1 \
         -XX:ErrorFile="$work/crash.txt" ${JAVA_FLAGS:-} -cp "$jar:$tree/engine/target/lib/*" "$script_dir/$2" "${@:3}"
 }

@@ -41,6 +41,7 @@ of_etcd()
     # This writes each key once, and warms it up.
     await 20 etcd_puts 1000 1 10000 || { bad "etcd does not answer: $(tail -n 5 puts.log)"; exit; }
     for load in "1000 ${CONNECTIONS:-1} 40000" "1 1 2000"; do
+        # shellcheck disable=SC2086 # A load has three words.
         etcd_puts $load || { bad "$(tail puts.log)"; exit; }
         awk '/Requests\/sec/ { rate = $2 } $1 == "50%" { p50 = $3 } $1 == "99%" { p99 = $3 }
             END { printf "%d %d %d\n", rate, p50 * 1e6, p99 * 1e6 }' puts.log >> "etcd-${load%% *}.txt"
@@ -48,7 +49,7 @@ of_etcd()
     for id in 1 2 3; do stop $id -KILL; done
 }
 
-for round in $(seq "${ROUNDS:-3}"); do
+for _ in $(seq "${ROUNDS:-3}"); do
     of_ukehi
     of_etcd
 done

@@ -65,7 +65,7 @@ of_tigerbeetle()
     rm ./?.tigerbeetle
 }
 
-for round in $(seq "${ROUNDS:-3}"); do
+for _ in $(seq "${ROUNDS:-3}"); do
     of_ukehi
     of_tigerbeetle 1 1 2000
     of_tigerbeetle 1 $batch $((200 * batch))

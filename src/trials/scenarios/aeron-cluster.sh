@@ -4,6 +4,7 @@
 #   kills SERVICE...     auction, tracking, checksum or test: the leader is killed KILLS (20) times under load. The default
 #   simulate SERVICE...  in SEEDS (20) simulated clusters
 #   move                 the tutorial's cluster of three stops, and its state and its running client continue on Ukehi
+# shellcheck disable=SC2030,SC2031 # A bidder changes "jvm" only for its own subshell.
 . "$(dirname "$0")/../lib/common.bash"
 [ -n "${AERON_CLASSES:-}" ] || lacks "a class path with aeron-samples and aeron-test-support in AERON_CLASSES"
 [ $# -gt 0 ] || set -- kills auction tracking checksum test
@@ -11,7 +12,7 @@ export UKEHI_ELECTION_TIMEOUT_MIN=400ms UKEHI_ELECTION_TIMEOUT_MAX=700ms UKEHI_I
 classes="$work:$jar:${jar%.jar}-tests.jar:$tree/engine/target/lib/*:$AERON_CLASSES"
 "$jdk/bin/javac" -proc:none -cp "$classes" -d "$work" "$script_dir/AeronServices.java" ||
     { bad "AeronServices.java does not compile"; exit; }
-jvm=("$jdk/bin/java" --add-opens=java.base/{jdk.internal.misc,sun.nio.ch,java.util.zip}=ALL-UNNAMED -ea
+jvm=("$jdk/bin/java" --add-opens=java.base/{jdk.internal.misc,sun.nio.ch,java.util.zip}"=ALL-UNNAMED" -ea
     -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$classes")
 tutorial=io.aeron.samples.cluster.tutorial
 ingress=localhost:9002
@@ -109,9 +110,9 @@ move()
     done
     for leader in 0 1 2; do ! tool $leader is-leader > /dev/null 2>&1 || break; done
     begun=$(date +%s%3N)
-    tool $leader shutdown > /dev/null
+    tool "$leader" shutdown > /dev/null
     for id in 0 1 2; do wait "${pids[old$id]}"; unset "pids[old$id]"; done
-    ukehi bridge import node$leader/{cluster,archive} --members "$(members 1 2 3)" --directory data || bad "no import"
+    ukehi bridge import "node$leader"/{cluster,archive} --members "$(members 1 2 3)" --directory data || bad "no import"
     for id in 1 2 3; do member $id auction; done
     gateway
     await 60 answered NewLeader 1 || { bad "the client does not continue: $(tail -n 2 bids.log)"; exit; }

@@ -54,7 +54,7 @@ done < <(sort -u samples | shuf -n "$restores")
 if [ "$equal" = "$restores" ]; then good "$equal restores have the cluster's digests"; else bad "only $equal are equal"; fi
 if ukehi replay archive --quiet 2> replayed.txt; then good "$(cat replayed.txt)"; else bad "$(cat replayed.txt)"; fi
 
-file=$(ls archive/*/*/*.seg | sed -n 3p)
+file=$(printf '%s\n' archive/*/*/*.seg | sed -n 3p)
 printf x | dd of="$file" bs=1 seek=4100 conv=notrunc status=none
 if ukehi archive archive 2>&1 | grep -qF "$file is damaged"; then good "a damaged file is named"; else bad "$file"; fi
 rm "$file"

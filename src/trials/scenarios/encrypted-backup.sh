@@ -34,7 +34,8 @@ secrets()
     wait "$capture"
     grep -aoE 'the-(token|value)-of-this-trial' seen | sort -u | wc -l
 }
+# shellcheck disable=SC2053 # The first argument is a pattern.
 expect() { if [[ "$2" = $1 ]]; then good "$3"; else bad "$3: $2"; fi; }
 expect 0 "$(secrets)" "with a certificate, the network sees no secret"
 expect 2 "$(secrets --plain)" "with --plain, it sees both"
-expect "*has no certificate*0" "$(UKEHI_CLIENT_SECURITY_DIR= secrets)" "without a certificate, nothing is sent"
+expect "*has no certificate*0" "$(UKEHI_CLIENT_SECURITY_DIR='' secrets)" "without a certificate, nothing is sent"

@@ -92,7 +92,7 @@ take_over()
 
         incarnation=$(grep -o '"incarnation": *"\?[0-9]*' "${learners[0]}.json" | tr -dc 0-9)
         last=$(for id in "${learners[@]}"; do grep -o '20[0-9-]*T[0-9:.]*Z' "$id.json"; done | date -f - +%s%3N | sort -n | tail -n 1)
-        on "$there" export "run$run/" -e "$(clients "${learners[@]}")" | grep -o "run$run.\?/[0-9]*" | tr -d '\\' > kept.txt
+        on "$there" export "run$run/" -e "$(clients "${learners[@]}")" | grep -o "run$run.\?/[0-9]*" | tr -d "\\\\" > kept.txt
         local counts; counts=$(awk -v last="$last" 'NR == FNR { kept[$1]; next }
             !($1 in kept) { if ($2 < last) early++; else late++ } END { print FNR, late + 0, early + 0 }' kept.txt "$here.written")
         local written late early; read -r written late early <<< "$counts"
@@ -119,5 +119,5 @@ case ${1:-join} in
     join) requests_and_joins "${@:2}" ;;
     elections) elections "${2:?how many seconds}" ;;
     take-over) take_over "${2:-10}" ;;
-    *) echo "join, elections or take-over, not $1" >&2; failed=2 ;;
+    *) echo "join, elections or take-over, not $1" >&2; exit 2 ;;
 esac

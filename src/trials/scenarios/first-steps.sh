@@ -44,17 +44,18 @@ resolve()
 END
     if (cd "$1" && maven org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies) > resolve.txt 2>&1
     then
-        good "the $1 gets: $(cd "$1/target/dependency" && ls | tr '\n' ' ')"
+        good "the $1 gets: $(cd "$1/target/dependency" && printf '%s ' *)"
     else
         bad "the dependency of the $1 is not found: $(grep -m 1 ERROR resolve.txt)"
         exit
     fi
 }
 # sample PAGE: prints the page's first Java sample.
+# shellcheck disable=SC2016 # The backticks are Markdown's.
 sample() { sed -n '/^```java/,/^```$/{/^```$/q;/^```/d;p}' "source/$1"; }
 
 resolve program "$dependency"
-if ls program/target/dependency | grep -qiE 'picocli|histogram'; then
+if printf '%s\n' program/target/dependency/* | grep -qiE 'picocli|histogram'; then
     bad "libraries of the command line reach the program"
 fi
 
@@ -73,7 +74,7 @@ else
 fi
 
 resolve client "$(sed -n '/^<dependency>/,/^<\/dependency>/p' source/src/site/markdown/client.md)"
-if ls client/target/dependency | grep -qE 'ukehi-(engine|core|node)|prometheus'; then
+if printf '%s\n' client/target/dependency/* | grep -qE 'ukehi-(engine|core|node)|prometheus'; then
     bad "parts of a member reach the client"
 fi
 sample src/site/markdown/client.md | sed "s/\"1=host1.*\"/\"$(clients 1)\"/" > client/Send.java

@@ -31,8 +31,7 @@ greedy()
 greedy > greedy.log 2>&1 &
 pids[greedy]=$!
 if [ -n "${OLD:-}" ]; then
-    tree=$OLD jar=$(ls "$OLD"/engine/target/ukehi-engine-*.jar | grep -v -E 'tests|sources|javadoc') \
-        greedy > released.log 2>&1 &
+    tree=$OLD jar=$(jar_of "$OLD") greedy > released.log 2>&1 &
     pids[released]=$!
 fi
 most=0
@@ -46,7 +45,7 @@ done
 
 if wait "${pids[modest]}"; then good "the modest client: $(tail -n 1 modest.log)"; else bad "$(tail -n 5 modest.log)"; fi
 for name in greedy ${OLD:+released}; do
-    if wait "${pids[$name]}"; then good "$name: $(tail -n 1 $name.log)"; else bad "$name: $(tail -n 5 $name.log)"; fi
+    if wait "${pids[$name]}"; then good "$name: $(tail -n 1 "$name.log")"; else bad "$name: $(tail -n 5 "$name.log")"; fi
 done
 for id in 1 2 3; do
     kill -0 "${pids[$id]}" 2> /dev/null || bad "member $id has ended: $(tail -n 3 $id.log | cut -c 1-300)"

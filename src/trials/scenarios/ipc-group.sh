@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # A member and its client run as two users. The client connects only if it is in the group that the member names.
+# shellcheck disable=SC2046 # "as" prints the words of a command.
 . "$(dirname "$0")/../lib/common.bash"
 needs root setpriv
 unset UKEHI_DRIVER_MODE UKEHI_IDLE_STRATEGY
@@ -13,13 +14,13 @@ refused() { local said; if ! said=$(put "$1") && [[ $said = *permissions* ]]; th
 $(as 60002 60002) test -r "$jar" || lacks "a checkout that other users can read"
 
 start 1 "$(members 1)" $(as 60001 $group)
-UKEHI_CLIENT_AERON_DIR= await_leader "$(clients 1)"
+UKEHI_CLIENT_AERON_DIR='' await_leader "$(clients 1)"
 refused $group "without the setting, another user is refused"
 stop 1
 
 export UKEHI_IPC_GROUP=$group
 start 1 "$(members 1)" $(as 60001 $group)
-UKEHI_CLIENT_AERON_DIR= await_leader "$(clients 1)"
+UKEHI_CLIENT_AERON_DIR='' await_leader "$(clients 1)"
 if said=$(put $group); then good "a user of the group writes"; else bad "a user of the group: $said"; fi
 refused 60002 "a user outside of the group is refused"
 stop 1

@@ -42,7 +42,7 @@ run()
 {
     local id
     for id; do
-        # The settings are several words.
+        # shellcheck disable=SC2086 # The settings are several words.
         env UKEHI_MEMBER_ID="$id" UKEHI_DATA_DIR="$work/$id" ${pki:+"UKEHI_SECURITY_DIR=$pki/host$id"} \
             ${settings[$id]} "${jvm[@]}" -Dbuild="$build" Till member > "$id.log" 2>&1 &
         pids[$id]=$!
@@ -129,7 +129,7 @@ roll()
 find_leader()
 {
     leader=$(status 1 | field leaderId)
-    followers=($(printf '%s\n' "${ids[@]}" | grep -vx "$leader"))
+    mapfile -t followers < <(printf '%s\n' "${ids[@]}" | grep -vx "$leader")
 }
 
 # recovery.md, "A machine has lost its disk": replace ID
@@ -165,7 +165,7 @@ restore_each()
     for id in "${ids[@]}"; do
         must restore "$1" "${options[@]}" --member "$id" --directory "$id" --members "$(members "${ids[@]}")"
         [ "$id" = "${ids[0]}" ] || continue
-        options=($(grep -e --identity said.txt | grep -oE -- '--(identity|to) [0-9a-f]+'))
+        read -ra options < <(grep -e --identity said.txt | grep -oE -- '--(identity|to) [0-9a-f]+' | xargs)
     done
     run "${ids[@]}"
 }

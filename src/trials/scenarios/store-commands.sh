@@ -29,6 +29,7 @@ else
     good "scan to a full disk ends with $?"
 fi
 
+# shellcheck disable=SC2016 # The inner shell expands this.
 ukehi lock nightly -- sh -c '"$0" put nightly 1 > put.txt 2>&1; echo $? > code.txt' "$tree/ukehi" > /dev/null 2>&1
 if [ ! -s code.txt ]; then
     bad "lock has not run its command"
