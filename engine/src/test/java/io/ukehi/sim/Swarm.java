@@ -3,6 +3,8 @@ package io.ukehi.sim;
 import io.ukehi.internal.assertion.CoverageMark;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
@@ -20,7 +22,7 @@ public final class Swarm
     private final AtomicLong next = new AtomicLong();
     private final long[] hits = new long[FaultKind.values().length];
     private final FeaturePairs pairs = new FeaturePairs();
-    private final List<Thread> workers = new ArrayList<>();
+    private final Set<Long> running = ConcurrentHashMap.newKeySet();
     private LongConsumer simulation = this::runWorlds;
     private long lived;
     private long livedEvents;
@@ -28,6 +30,7 @@ public final class Swarm
     private long undecided;
     private long badSeed = NOTHING;
     private String violation;
+    private volatile IllegalStateException crash;
 
     /**
      * @param base   first seed; the others follow it.
@@ -47,9 +50,15 @@ public final class Swarm
         simulation = ofSeed;
     }
 
-    /** Runs, and returns whether no rule was violated. */
+    /**
+     * Runs, and returns whether no rule was violated.
+     *
+     * @throws IllegalStateException if some seeds have no verdict, because a simulation has crashed or this thread was
+     *                               interrupted.
+     */
     public boolean run(final int threads)
     {
+        final List<Thread> workers = new ArrayList<>();
         for (int i = 0; i < threads; i++)
         {
             final Thread worker = new Thread(this::work, "swarm-" + i);
@@ -68,7 +77,11 @@ public final class Swarm
         {
             // The workers finish their present seeds.
             next.set(seeds);
-            return run(0);
+            throw new IllegalStateException("interrupted while these seeds ran: " + running, interrupted);
+        }
+        if (NOTHING == badSeed && null != crash)
+        {
+            throw crash;
         }
         return NOTHING == badSeed;
     }
@@ -77,6 +90,7 @@ public final class Swarm
     {
         for (long number = next.getAndIncrement(); number < seeds; number = next.getAndIncrement())
         {
+            running.add(base + number);
             try
             {
                 simulation.accept(base + number);
@@ -86,6 +100,12 @@ public final class Swarm
                 next.set(seeds);
                 onViolation(base + number, found.getMessage());
             }
+            catch (final Throwable thrown)
+            {
+                crash = new IllegalStateException("the simulation of seed " + (base + number) + " has crashed", thrown);
+                return;
+            }
+            running.remove(base + number);
         }
     }
 
