@@ -61,6 +61,8 @@ final class MixUps
     /** The setting with which an image of a volume is as safe as a copy of files. */
     final boolean isWitnessRequired;
     private final int size;
+    /** How many candidates have won a term without entries that a later term had acknowledged already. */
+    int lateLeaderCount;
     private long timeNs = SimSettings.MS;
     private long order;
     private long value;
@@ -134,6 +136,48 @@ final class MixUps
         {
             throw new Violation(thrown.toString(), thrown);
         }
+    }
+
+    /**
+     * Plays what hardly any seed reaches by chance: a candidate is suspended while its votes are on their way, and gets
+     * them after the others have gone on. It needs a seed with one cluster of at least three members.
+     */
+    void runWithLateVotes()
+    {
+        machines.forEach(this::start);
+        pass(Machine.BOOTSTRAP_NS + TIMEOUT_NS);
+        final Machine leader = awaitRole(Role.LEADER);
+        leader.kill();
+        start(leader);
+        final Machine candidate = awaitRole(Role.CANDIDATE);
+        final List<Message> late = new ArrayList<>();
+        for (long ns = 0; ns < Machine.ELECTION_MIN_NS / 2; ns += STEP_NS)
+        {
+            messages.stream().filter(message -> candidate.address == message.to).forEach(late::add);
+            messages.removeAll(late);
+            pass(STEP_NS);
+        }
+        candidate.isSuspended = true;
+        pass(TIMEOUT_NS);
+        candidate.isSuspended = false;
+        late.forEach(message -> candidate.hear(message.bytes));
+        pass(TIMEOUT_NS);
+    }
+
+    private Machine awaitRole(final Role role)
+    {
+        for (long ns = 0; ns < TIMEOUT_NS; ns += STEP_NS)
+        {
+            pass(STEP_NS);
+            for (final Machine machine : machines)
+            {
+                if (role == machine.replica().raft().role())
+                {
+                    return machine;
+                }
+            }
+        }
+        throw new IllegalStateException("no member became " + role + " " + describe());
     }
 
     private void start(final Machine machine)
@@ -387,6 +431,7 @@ final class MixUps
         final long least = acknowledgedUpTo(identity, term);
         Violation.check(machine.replica().log().lastIndex() >= least,
             "a leader has all that its cluster has acknowledged", machine.address, least);
+        lateLeaderCount += machine.replica().log().lastIndex() < acknowledgedUpTo(identity, Long.MAX_VALUE) ? 1 : 0;
     }
 
     /** The highest index that a cluster has acknowledged in this term or an earlier one; 0 if there is none. */

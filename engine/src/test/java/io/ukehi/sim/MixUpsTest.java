@@ -1,5 +1,7 @@
 package io.ukehi.sim;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -21,11 +23,13 @@ class MixUpsTest
         }
     }
 
-    /** In this world a suspended candidate wins term 2 after the others have acknowledged entries in term 3. */
+    /** A suspended candidate wins its term after the others have acknowledged entries in a later one. */
     @Test
     void shouldAllowALateLeaderOfAnEarlierTerm()
     {
-        run(133095686959520L);
+        final MixUps world = new MixUps(133095686959520L);
+        world.runWithLateVotes();
+        assertTrue(world.lateLeaderCount > 0, () -> "no leader was late " + world.describe());
     }
 
     private static void run(final long seed)

@@ -26,6 +26,8 @@ final class Reboots extends SteppedCluster<RebootMember>
     final RebootRules rules;
     /** Bytes of the commands that any member has applied. */
     long position;
+    /** Runs after each step, so that a test can see which situations its seed reaches. */
+    Runnable observer = () -> {};
 
     private final UnsafeBuffer command = new UnsafeBuffer(new byte[RebootSettings.MAX_PAYLOAD_LENGTH]);
     private boolean isLoaded = true;
@@ -138,6 +140,7 @@ final class Reboots extends SteppedCluster<RebootMember>
     void afterStep()
     {
         rules.afterStep();
+        observer.run();
     }
 
     /** Proposes the commands of a step. Nobody repeats those that the leader refuses. */
