@@ -1,5 +1,6 @@
 package io.ukehi.node;
 
+import static io.ukehi.node.TestCluster.assertCloses;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -41,7 +42,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class NodeFailureTest
 {
-    private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
     private static final int POISON_LENGTH = 13;
 
     @TempDir
@@ -81,14 +81,6 @@ class NodeFailureTest
     private static CommandOutcome outcome(final UkehiNode node, final int length) throws Exception
     {
         return submit(node, length).get(10, TimeUnit.SECONDS).outcome();
-    }
-
-    private static void assertCloses(final UkehiNode node)
-    {
-        final long beganNs = System.nanoTime();
-        node.close();
-        assertTrue(System.nanoTime() - beganNs < 5 * SECOND_NS, "closing does not hang");
-        assertEquals(MemberState.STOPPED, node.state());
     }
 
     /** At first the client is connected. At the second start the node fails before the client has connected. */

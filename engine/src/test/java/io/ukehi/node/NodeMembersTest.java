@@ -255,7 +255,7 @@ class NodeMembersTest
             Await.await(() -> MemberState.FOLLOWER == learner.state());
             cluster.stop(1);
             Await.await(() -> learner.leaderId() < 0);
-            Thread.sleep(3 * ELECTION_TIMEOUT_MS);
+            cluster.runFor(3 * ELECTION_TIMEOUT_MS);
             assertEquals(MemberState.FOLLOWER, learner.state());
             assertEquals(0, learner.counter(NodeCounters.Kind.ELECTION_COUNT));
         }
@@ -283,10 +283,10 @@ class NodeMembersTest
 
             cluster.stop(third);
             leader.close();
-            Thread.sleep(3 * ELECTION_TIMEOUT_MS);
+            cluster.runFor(3 * ELECTION_TIMEOUT_MS);
             assertEquals(MemberState.DOUBTFUL, returned.state());
             final UkehiNode back = cluster.start(third);
-            Thread.sleep(3 * ELECTION_TIMEOUT_MS);
+            cluster.runFor(3 * ELECTION_TIMEOUT_MS);
             assertTrue(MemberState.LEADER != back.state(), "one of three, and one that does not count");
 
             cluster.start(leader.context().memberId());
@@ -352,7 +352,7 @@ class NodeMembersTest
             assertEquals("value", TestCluster.get(preferred, "second"));
             // The others hold what it holds and want nothing: it leads for good.
             final long term = preferred.term();
-            Thread.sleep(3 * ELECTION_TIMEOUT_MS);
+            cluster.runFor(3 * ELECTION_TIMEOUT_MS);
             assertEquals(term, cluster.awaitLeader().term());
             TestCluster.put(preferred, "third", "value");
         }
@@ -377,7 +377,7 @@ class NodeMembersTest
             awaitMembers(cluster.node(leader), votersBut(first));
             cluster.stop(second);
             TestCluster.put(cluster.awaitSomeLeader(), "first", "value");
-            Thread.sleep(5 * ELECTION_TIMEOUT_MS);
+            cluster.runFor(5 * ELECTION_TIMEOUT_MS);
             assertEquals(votersBut(first), members(cluster.awaitSomeLeader()), "never below three voters");
             TestCluster.put(cluster.awaitSomeLeader(), "second", "value");
 
@@ -408,12 +408,12 @@ class NodeMembersTest
             .electionTimeoutMinNs(8_000 * MS).electionTimeoutMaxNs(9_000 * MS).heartbeatIntervalNs(100 * MS)))
         {
             final UkehiNode leader = cluster.start().awaitLeader();
-            TestCluster.put(leader, "key", "value");
+            final long index = TestCluster.put(leader, "key", "value").index();
             final long term = leader.term();
-            final long beganNs = System.nanoTime();
-            leader.close();
+            TestCluster.assertCloses(leader);
+            assertTrue(leader.counter(NodeCounters.Kind.CHECKED_INDEX) >= index, "it did not give up its last check");
+            assertEquals(term + 1, leader.term(), "its successor stood while it still ran");
             final UkehiNode next = cluster.awaitLeader();
-            assertTrue(System.nanoTime() - beganNs < 4_000 * MS, "sooner than any timeout");
             assertEquals(term + 1, next.term());
             assertEquals("value", TestCluster.get(next, "key"));
         }

@@ -150,7 +150,8 @@ class QuorumRecoveryTest
             Await.await(() -> MemberState.LEADER == cluster.node(2).state() ||
                 MemberState.LEADER == cluster.node(3).state());
             TestCluster.put(alone, "key", "another");
-            Thread.sleep(1_000);
+            Await.await(40, () -> alone.counter(NodeCounters.Kind.DROP_COUNT) > 0);
+            cluster.runFor(1_000);
             assertEquals(MemberState.LEADER, alone.state(), "old members do not depose it");
             assertEquals(term, alone.term());
             cluster.stop(2);

@@ -115,7 +115,7 @@ final class RelayProgram implements AutoCloseable
 
     String next()
     {
-        Await.await(60, () -> replies.poll(assembler, 256) >= 0 && !lines.isEmpty());
+        Await.await(60, Await.polling(() -> replies.poll(assembler, 256), () -> !lines.isEmpty()));
         return lines.remove();
     }
 

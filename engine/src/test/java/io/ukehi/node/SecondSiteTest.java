@@ -108,7 +108,7 @@ class SecondSiteTest
         assertNotEquals(mistaken, incarnation);
         cluster.start(2);
         cluster.start(3);
-        Thread.sleep(1_200);
+        cluster.runFor(1_200);
         assertEquals(-1, cluster.node(2).leaderId(), "a majority waits for the last voter");
 
         assertEquals(incarnation, recover(4, "2,3,4", "today"));

@@ -1,5 +1,17 @@
 package io.ukehi.node;
 
+import static io.ukehi.Await.await;
+import static io.ukehi.Await.polling;
+import static io.ukehi.Fields.field;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import io.aeron.Aeron;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
@@ -32,19 +44,9 @@ import io.ukehi.raft.AdminOutcome;
 import io.ukehi.statemachine.ClientIdentity;
 import io.ukehi.statemachine.ClientIdentity.Role;
 import io.ukehi.statemachine.StateMachine;
-import org.agrona.CloseHelper;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.json.JSONObject;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.net.DatagramPacket;
@@ -65,17 +67,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.HttpsURLConnection;
-
-import static io.ukehi.Await.await;
-import static io.ukehi.Await.polling;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.json.JSONObject;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Members with security and their clients, in this process and on loopback. */
 class SecurityTest
@@ -495,8 +494,13 @@ class SecurityTest
             (proxy, method, arguments) -> "sessionOwner".equals(method.getName()) ? owner[0] : null);
         final UkehiClient client = own(UkehiClient.openForQueries(
             new ClientContext().aeron(aeron).endpoints("1=ipc").responseChannel("aeron:ipc")));
-        await(() -> client.poll((id, outcome, code, index, token, buffer, offset, length) -> {}) +
-            frontend.doWork(System.nanoTime()) + frontend.poll(handler, 8) >= 0 && 1 == frontend.sessionCount());
+        await(() ->
+        {
+            client.poll((id, outcome, code, index, token, buffer, offset, length) -> {});
+            frontend.doWork(System.nanoTime());
+            frontend.poll(handler, 8);
+            return 1 == frontend.sessionCount();
+        });
         final long clientId = (Long)field(field(field(field(client, "core"), "transport"), "adapter"), "clientId");
         owner[0] = new ClientIdentity("shop", Role.WRITE);
         assertEquals(AsyncPublication.LOST,
@@ -547,13 +551,6 @@ class SecurityTest
         final long sessionId = shop.sessionId();
         new KvClient(shop).put("key", "1");
         assertEquals(sessionId, shop.sessionId());
-    }
-
-    private static Object field(final Object holder, final String name) throws ReflectiveOperationException
-    {
-        final Field field = holder.getClass().getDeclaredField(name);
-        field.setAccessible(true);
-        return field.get(holder);
     }
 
     @Test

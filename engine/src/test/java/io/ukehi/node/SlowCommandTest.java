@@ -94,7 +94,7 @@ class SlowCommandTest
             Await.await(() -> cluster.awaitLeader().submit(new UnsafeBuffer(new byte[1]), 0, 1)
                 .handle((result, refusal) -> null == refusal && result.isCommitted()).join());
             // Members that took one another for dead meanwhile would elect somebody else by then.
-            Thread.sleep(TimeUnit.NANOSECONDS.toMillis(3 * TIMEOUT_NS));
+            cluster.runFor(TimeUnit.NANOSECONDS.toMillis(3 * TIMEOUT_NS));
             assertTrue(leaders.get() - leadersBefore <= 1, () -> leaders.get() - leadersBefore + " new leaders");
         }
     }

@@ -1,6 +1,10 @@
 package io.ukehi.node;
 
 import static io.ukehi.Await.await;
+import static io.ukehi.Fields.field;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.kv.KvCodec;
@@ -16,12 +20,15 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Nodes with the key-value store in this process, on loopback ports that were free a moment ago. */
 public final class TestCluster implements AutoCloseable
 {
+    private static final long STEP_MS = 10;
+
     private final Path directory;
     private final String members;
     private final String[] addresses;
@@ -200,6 +207,35 @@ public final class TestCluster implements AutoCloseable
             return null != leader[0];
         });
         return leader[0];
+    }
+
+    /**
+     * Lets the nodes run for at least so long, before a test asserts that something has not happened. The duty cycle of
+     * each must answer after every short step, so the time in which a node stands still does not count.
+     */
+    void runFor(final long durationMs) throws Exception
+    {
+        final int[] running = IntStream.range(1, nodes.length).filter(this::isRunning).toArray();
+        assertTrue(running.length > 0, "no node runs");
+        for (long ms = 0; ms < durationMs; ms += STEP_MS)
+        {
+            Thread.sleep(STEP_MS);
+            for (final int id : running)
+            {
+                nodes[id].members().get();
+                assertTrue(isRunning(id), () -> "member " + id + " has stopped: " + nodes[id].failure());
+            }
+        }
+    }
+
+    /** Closes a node, whose thread must end by itself: closing interrupts it only if it hangs. */
+    static void assertCloses(final UkehiNode node)
+    {
+        final NodeParts parts = (NodeParts)field(node, "parts");
+        node.close();
+        assertFalse(parts.runner().isAlive());
+        assertFalse(parts.runner().isInterrupted() || parts.agent.takeInterrupt(), "the end had to be forced");
+        assertEquals(MemberState.STOPPED, node.state());
     }
 
     private boolean isRunning(final int id)

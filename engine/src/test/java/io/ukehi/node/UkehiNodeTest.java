@@ -148,10 +148,8 @@ class UkehiNodeTest
         try (TestCluster cluster = new TestCluster(directory, 1).start())
         {
             final UkehiNode leader = cluster.awaitLeader();
-            final long beganNs = System.nanoTime();
+            TestCluster.assertCloses(leader);
             leader.close();
-            leader.close();
-            assertTrue(System.nanoTime() - beganNs < 5_000_000_000L, "closing does not hang");
             assertEquals(UkehiNode.CLOSED, leader.offer(new UnsafeBuffer(new byte[8]), 0, 8));
         }
     }

@@ -184,7 +184,7 @@ class ClientContextTest
     }
 
     @Test
-    void shouldRefuseADriverOfItsOwnWhereAMemberIsOnAnother()
+    void shouldAcceptADriverOfItsOwnWhereAMemberIsOnAnother()
     {
         context().endpoints("1=ipc").embeddedDriver(true).conclude();
         context().endpoints("1=ipc").embeddedDriver(true).aeronDirectoryName("/dev/shm/known").conclude();

@@ -1,5 +1,10 @@
 package io.ukehi.client;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.aeron.CncFileDescriptor;
 import io.aeron.CommonContext;
 import io.aeron.driver.MediaDriver;
 import io.ukehi.codecs.client.QueryCode;
@@ -7,25 +12,22 @@ import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.internal.aeron.TestDrivers;
 import io.ukehi.internal.os.Jvm;
 import io.ukehi.raft.ReadConsistency;
+import java.io.File;
+import java.io.IOException;
+import java.nio.MappedByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-
-import java.io.File;
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
-
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The media driver that a client shares with others ends, and another one is started in its place. */
 @Timeout(60)
@@ -111,16 +113,30 @@ class DriverRestartTest
         final long first = offer(client);
         cluster.await(client, ends, "a reply", () -> ends.has(first));
         process.destroyForcibly().waitFor();
+        postponeDriverTimeout();
         process = startDriver();
-        final long killedNs = System.nanoTime();
         cluster.node(2).handler = FakeNode.ECHO;
-        cluster.await(client, ends, "another driver", () -> 1 == client.stats().driversLost());
-        cluster.await(client, ends, "the leader", () -> UkehiClient.State.CONNECTED == client.state());
+        cluster.await(client, ends, "the leader, through another driver",
+            () -> 1 == client.stats().driversLost() && UkehiClient.State.CONNECTED == client.state());
         final long second = offer(client);
         cluster.await(client, ends, "a reply", () -> ends.has(second));
-        final long tookMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - killedNs);
-        assertTrue(tookMs < CommonContext.DEFAULT_DRIVER_TIMEOUT_MS, "after " + tookMs + " ms");
         assertEquals(ReplyCode.COMMITTED, ends.of(second).code());
+    }
+
+    /** Dates the last heartbeat of the dead driver an hour ahead, so that no timeout can reveal its end. */
+    private void postponeDriverTimeout()
+    {
+        final MappedByteBuffer cnc = IoUtil.mapExistingFile(CommonContext.newCncFile(directory), "cnc");
+        try
+        {
+            final UnsafeBuffer metaData = CncFileDescriptor.createMetaDataBuffer(cnc);
+            new ManyToOneRingBuffer(CncFileDescriptor.createToDriverBuffer(cnc, metaData))
+                .consumerHeartbeatTime(System.currentTimeMillis() + TimeUnit.HOURS.toMillis(1));
+        }
+        finally
+        {
+            IoUtil.unmap(cnc);
+        }
     }
 
     @Test

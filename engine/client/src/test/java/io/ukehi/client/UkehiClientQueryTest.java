@@ -103,10 +103,8 @@ class UkehiClientQueryTest
     void shouldAskNobodyWhoHasNoWayToAnswerYet()
     {
         cluster.node(3).connectsToIgnore = 3;
-        client = cluster.connect(cluster.context().messageTimeoutNs(TimeUnit.SECONDS.toNanos(3)));
-        final long beganNs = System.nanoTime();
+        client = cluster.connect(cluster.context().messageTimeoutNs(TimeUnit.HOURS.toNanos(1)));
         assertEquals("what", read(Level.FOLLOWER, 3));
-        assertTrue(System.nanoTime() - beganNs < TimeUnit.SECONDS.toNanos(2));
         assertEquals(0, cluster.node(3).connectsToIgnore);
         assertEquals(1, cluster.node(3).queries.size());
     }

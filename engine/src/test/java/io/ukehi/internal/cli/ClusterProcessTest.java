@@ -64,7 +64,10 @@ class ClusterProcessTest
         assertTrue(Files.readAllLines(history).size() > 50, text);
     }
 
-    /** The process's end is held back until the node has closed, for 5 s at most: not for longer than that takes. */
+    /**
+     * The process's end is held back until the node has closed. A forced end would leave the files of its media driver.
+     * {@link StopSignalTest} shows that the end is held back no longer than that.
+     */
     @Test
     void shouldEndOnceItHasClosedWhenItIsAskedTo() throws Exception
     {
@@ -76,11 +79,13 @@ class ClusterProcessTest
             }
             for (int id = 1; id <= MemberProcesses.SIZE; id++)
             {
-                final long beganNs = System.nanoTime();
+                final Path driverFile = CommonContext.newCncFile(members.aeronDirectory(id)).toPath();
+                assertTrue(Files.exists(driverFile));
                 members.process(id).destroy();
+                members.process(id).waitFor();
+                // This comes first, because awaitEnd removes what a member has left.
+                assertFalse(Files.exists(driverFile), "member " + id + " ended before it had closed");
                 assertEquals(128 + 15, members.awaitEnd(id));
-                final long tookMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNs);
-                assertTrue(tookMs < 5_000, "member " + id + " took " + tookMs + " ms");
                 assertTrue(members.output(id).contains("stopping"), members.output(id));
                 // An event a line, with time and level, and none of an election's states in between.
                 assertTrue(members.output(id).lines().allMatch(line -> line.matches(
