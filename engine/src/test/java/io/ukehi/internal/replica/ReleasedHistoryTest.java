@@ -164,7 +164,7 @@ class ReleasedHistoryTest extends ReleasedData
         };
     }
 
-    private static Order order(final int i)
+    static Order order(final int i)
     {
         return new Order("c" + i % 7, i);
     }
@@ -191,7 +191,7 @@ class ReleasedHistoryTest extends ReleasedData
     {
     }
 
-    private static final class Shop extends TypedMachine<Command, String, Long>
+    static final class Shop extends TypedMachine<Command, String, Long>
     {
         private final Table<Long, Sale> sales = table(1, Long.class, Sale.class);
         private final Table<String, Long> sums = table(2, String.class, Long.class).since(1);
