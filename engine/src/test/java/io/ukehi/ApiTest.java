@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.node.UkehiNode;
+import io.ukehi.sim.SimApplication;
+import io.ukehi.sim.Simulate;
+import io.ukehi.sim.Violation;
 import java.io.File;
 import java.lang.reflect.Modifier;
 import java.nio.file.Files;
@@ -22,11 +25,14 @@ class ApiTest
     private static final Path LISTED = Path.of("src/test/resources/api.txt");
     private static final Path FOUND = Path.of("target/api.txt");
 
-    /** The public types outside of {@code io.ukehi.internal}. */
+    /** The manual tells users to call these. The other public types of the test jar serve only our own tests. */
+    private static final List<Class<?>> SIMULATOR = List.of(SimApplication.class, Simulate.class, Violation.class);
+
+    /** The engine's public types outside of {@code io.ukehi.internal}, and {@link #SIMULATOR}. */
     private static Collection<Class<?>> types() throws Exception
     {
         final Path classes = Path.of(UkehiNode.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-        final List<Class<?>> types = new ArrayList<>();
+        final List<Class<?>> types = new ArrayList<>(SIMULATOR);
         try (Stream<Path> files = Files.walk(classes.resolve("io/ukehi")))
         {
             for (final Path file : files.toList())
