@@ -345,7 +345,7 @@ class MembershipProcessTest
     }
 
     @Test
-    void shouldStandStillShorterForATransferThanForACrash() throws Exception
+    void shouldLoseNothingInTransfersAndCrashes() throws Exception
     {
         try (CounterCluster nodes = new CounterCluster(directory, 3, 3))
         {

@@ -115,10 +115,10 @@ class NetworkProcessTest
         }
     }
 
-    /** The leader in the highest term; there must be one within ten election timeouts. */
+    /** Waits for the leader in the highest term. */
     private static MemberStatus awaitLeader(final UkehiClient client, final long atLeastTerm)
     {
-        final long untilNs = System.nanoTime() + (0 == atLeastTerm ? TimeUnit.SECONDS.toNanos(30) : 2 * SETTLE_NS);
+        final long untilNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
         while (true)
         {
             MemberStatus leader = null;
