@@ -70,6 +70,8 @@
         <!-- Agrona's buffers and Aeron need this package. The launcher and the tests also open sun.nio.ch, for faster sockets. -->
         <jvm.opens>--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED</jvm.opens>
         <test.jit/>
+        <!-- JUnit interrupts a test after this time, unless the test has a timeout of its own. -->
+        <test.timeout>10m</test.timeout>
         <test.jvm.args>-Xmx2g -XX:+UseParallelGC -Dukehi.coverage.marks=true -Dukehi.stages=7</test.jvm.args>
     </properties>
 
@@ -156,6 +158,8 @@
                         <trimStackTrace>false</trimStackTrace>
                         <systemPropertyVariables>
                             <java.util.logging.config.file>${maven.multiModuleProjectDirectory}/src/build/test-logging.properties</java.util.logging.config.file>
+                            <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
+                            <junit.jupiter.execution.timeout.mode>disabled_on_debug</junit.jupiter.execution.timeout.mode>
                         </systemPropertyVariables>
                     </configuration>
                 </plugin>

@@ -170,7 +170,7 @@
                                 <!-- SimulatorJarTest fails if something is missing here. -->
                                 <sync todir="${project.build.directory}/simulator" overwrite="true">
                                     <fileset dir="${project.build.testOutputDirectory}" includes="io/ukehi/sim/*,io/ukehi/client/SteppedClient*"
-                                             excludes="**/*Test.class,**/*Test$*,**/*Mutant*,**/SearchTime*,**/Swarm.class,**/Swarm$*,**/RepairCluster*"/>
+                                             excludes="**/*Test.class,**/*Test$*,**/*Mutant*,**/Swarm.class,**/Swarm$*,**/RepairCluster*"/>
                                     <fileset dir="core/target/test-classes" excludes="**/*Test.class,**/*Test$*"
                                              includes="io/ukehi/sim/*,io/ukehi/internal/raft/*,**/RaftInvariants*"/>
                                     <fileset dir="store/target/test-classes" includes="**/Watches.class"/>

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Messages tell operators which setting to change. Packages below that of the settings have only their names. */
+@Tag("compute")
 class SettingNamesTest
 {
     private static final Pattern COMMENT = Pattern.compile("(?s)/\\*.*?\\*/");

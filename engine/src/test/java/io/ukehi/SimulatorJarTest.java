@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The build picks the classes of the simulator's jar by their names. A user has only that jar and the engine's. */
+@Tag("compute")
 class SimulatorJarTest
 {
     private static final Path TARGET = Repository.ROOT.resolve("engine/target");

@@ -2,6 +2,7 @@ package io.ukehi;
 
 import static io.ukehi.example.Manual.read;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -14,48 +15,31 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The two test commands of {@code .ci/run} run each test once. */
+/** No test silently drops out of the steps in {@code .ci}. */
 class TestSelectionTest
 {
-    private static final String SHORT = "./mvnw -B verify";
-    private static final String LONG = "./mvnw -B verify -Pstress -Dgroups=long";
     private static final Path ROOT = Repository.ROOT;
+    private static final Path STEPS = ROOT.resolve(".ci/steps.bash");
+    private static final Pattern SEARCH = Pattern.compile("(?s)@Tag\\(\"search\"\\).*?(?:void|class) (\\w+)");
     private static final Pattern TEST = Pattern.compile(
         "(?m)^ +@(Test|ParameterizedTest|RepeatedTest|TestFactory|TestTemplate)\\b");
 
+    /** All steps that choose their tests by tags leave the searches out. */
     @Test
-    void shouldRunEachTestInOneOfTwoCommandsAsThePagesSay() throws IOException
+    void shouldHaveAStepForEachSearch()
     {
-        final String script = read(ROOT.resolve(".ci/run"));
-        assertTrue(script.contains("\ntime " + SHORT + "\n"));
-        // The script divides the long tests between two lanes, and one of them has only the modules of the engine.
-        assertEquals(List.of("long & compute", "long & !compute"),
-            Pattern.compile("-Dgroups='(.*?)'").matcher(script).results().map(group -> group.group(1)).toList());
-        for (final String outside : List.of("benchmarks", "src"))
-        {
-            try (Stream<Path> files = Files.walk(ROOT.resolve(outside)))
-            {
-                assertEquals(List.of(), files.filter(file -> file.toString().endsWith("Test.java"))
-                    .filter(file -> read(file).contains("@Tag(\"compute\")")).toList());
-            }
-        }
-        // The first leaves out what the second one chooses, and the second leaves out nothing.
-        final String profiles = read(ROOT.resolve("pom.xml")).replaceAll("(?s).*<profiles>|<!--.*?-->|\\s", "");
-        assertTrue(profiles.matches(
-            "<profile><id>short</id><activation><property><name>!test</name></property></activation><properties>" +
-            "<excludedGroups>long</excludedGroups>.*</profile>" +
-            "<profile><id>stress</id><properties><excludedGroups/>.*"), profiles);
-        assertTrue(read(ROOT.resolve("README.md")).contains("\n" + SHORT + "\n"));
-        final String page = read(ROOT.resolve("src/site/markdown/internals/contributing.md"));
-        assertTrue(page.contains("`" + SHORT + "`") && page.contains("`" + LONG + "`"));
+        final List<String> searches = Repository.sources("test").stream()
+            .flatMap(file -> SEARCH.matcher(read(file)).results()).map(search -> search.group(1)).toList();
+
+        assertFalse(searches.isEmpty());
+        assertEquals(List.of(), searches.stream().filter(method -> !read(STEPS).contains("#" + method)).toList());
     }
 
     /** The scripts let Maven pass modules that lack these tests, so a renamed test would silently not run. */
     @Test
     void shouldHaveEachTestThatAScriptNames()
     {
-        final List<String> names = Pattern.compile("-Dtest='?([^' ]+?)['\\s]")
-            .matcher(read(ROOT.resolve(".ci/run")) + read(ROOT.resolve(".ci/release"))).results()
+        final List<String> names = Pattern.compile("-Dtest='?([^' ]+?)[';\\s]").matcher(read(STEPS)).results()
             .flatMap(option -> Stream.of(option.group(1).split(","))).toList();
         assertTrue(names.size() > 5, names::toString);
         final List<Path> tests = new ArrayList<>(Repository.sources("test"));

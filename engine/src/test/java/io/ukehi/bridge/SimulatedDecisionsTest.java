@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
  * Runs the leader's decisions in simulated clusters. All members apply a wrong decision alike, so the service checks
  * its events itself.
  */
+@Tag("compute")
 class SimulatedDecisionsTest
 {
     private static final long LEADERS_TIMER = 0;

@@ -20,6 +20,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** What the README shows works as it stands there. */
 @Tag("long")
+@Tag("smoke")
 class ReadmeTest
 {
     private static final Path README = Repository.ROOT.resolve("README.md");

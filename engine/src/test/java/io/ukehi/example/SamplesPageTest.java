@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Java samples compile, with the names in {@link Surroundings} unless they are whole or parts of tested programs. */
+@Tag("compute")
 class SamplesPageTest
 {
     private static final Pattern SAMPLE = Pattern.compile("```java\n((?:import [^\n]+\n)*)(.*?)```", Pattern.DOTALL);

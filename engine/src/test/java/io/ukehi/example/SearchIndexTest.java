@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The program that {@code mvnw site} runs gives the rendered manual a search over every section. */
 @Tag("long")
+@Tag("compute")
 class SearchIndexTest
 {
     @Test

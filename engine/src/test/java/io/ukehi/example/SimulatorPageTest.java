@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The manual's page on testing a state machine: its program is the one that is tested. */
+@Tag("compute")
 class SimulatorPageTest
 {
     private static final Path BASE = Path.of(System.getProperty("basedir", "."));

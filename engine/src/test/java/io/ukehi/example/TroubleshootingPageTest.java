@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The symptoms on the pages for troubleshooting and recovery are texts that the product prints. */
+@Tag("compute")
 class TroubleshootingPageTest
 {
     private static final Pattern SYMPTOM = Pattern.compile("(?m)^\\| ([^|]*`[^|]*) \\|");

@@ -15,6 +15,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The manual's pages on records. The module {@code src/examples} tests the wallet itself. */
+@Tag("compute")
 class TutorialTest
 {
     @Test

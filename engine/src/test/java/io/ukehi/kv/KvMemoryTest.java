@@ -18,6 +18,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** A store takes at most twice its limit and a few chunks, whatever fills it. */
+@Tag("compute")
 class KvMemoryTest
 {
     private static final int MEBIBYTE = 1 << 20;

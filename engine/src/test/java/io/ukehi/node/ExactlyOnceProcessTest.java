@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("process")
 @Tag("long")
 @Timeout(value = 1, unit = TimeUnit.HOURS)
+@Tag("smoke")
 class ExactlyOnceProcessTest
 {
     private static final int SIZE = 3;

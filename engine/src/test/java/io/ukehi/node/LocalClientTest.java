@@ -145,6 +145,7 @@ class LocalClientTest
         });
     }
 
+    @Tag("smoke")
     @Test
     @Tag("long")
     void shouldKeepItsSessionWhileItsMemberIsDownAndReturnToIpc() throws Exception

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("cluster")
 @Timeout(120)
 @Tag("long")
+@Tag("smoke")
 class NodeAllocationTest
 {
     private static final int WARM_UP = 100_000;

@@ -78,6 +78,7 @@ class NodeMembersTest
     }
 
     @Tag("long")
+    @Tag("smoke")
     @Test
     void shouldReplaceEveryMachineAndLoseNothing() throws Exception
     {

@@ -390,6 +390,7 @@ class SecurityTest
     }
 
     @Tag("long")
+    @Tag("smoke")
     @Test
     void shouldLetEachRoleDoOnlyWhatItMay() throws Exception
     {

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Members that acknowledge without an fsync, and machines that lose power. */
+@Tag("compute")
 class AsyncPowerLossTest
 {
     private static final int SEEDS = Integer.getInteger("ukehi.async.seeds", 60);

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * A build flips every 199th bit, {@code -Dukehi.flip.stride=1} every one ({@code -Dukehi.flip.first} where to begin).
  */
 @Tag("long")
+@Tag("compute")
 class BitFlipClusterTest
 {
     private static final int SEGMENT_LENGTH = 12 * 1024;

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("compute")
 class BlameTest
 {
     private record Sets(FaultySet.Mistake mistake) implements SimApplication

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The simulator accuses no state machine of what the engine allows. */
 @Tag("long")
+@Tag("compute")
 class CorrectApplicationsTest
 {
     /** It answers no queries, and may have a timer that sets itself again. */

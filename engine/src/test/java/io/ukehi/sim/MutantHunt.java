@@ -1,11 +1,13 @@
 package io.ukehi.sim;
 
+import com.sun.management.OperatingSystemMXBean;
 import java.lang.invoke.MethodHandleProxies;
 import java.lang.invoke.MethodHandles;
+import java.lang.management.ManagementFactory;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.Arrays;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -53,8 +55,8 @@ final class MutantHunt
      * machine needs about 30 minutes of it for 2,000 seeds.
      */
     private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(40);
-    /** The same for the seed that is running when the {@link SearchTime} is up. */
-    private static final long LAST_SEED_NS = TimeUnit.SECONDS.toNanos(30);
+    private static final OperatingSystemMXBean PROCESS =
+        (OperatingSystemMXBean)ManagementFactory.getOperatingSystemMXBean();
 
     private MutantHunt()
     {
@@ -66,17 +68,14 @@ final class MutantHunt
         return LongStream.range(0, count).map(i -> first + i * STRIDE).toArray();
     }
 
-    /** @throws CancellationException if the time is up. */
-    static Result hunt(
-        final Mutant mutant, final long[] bases, final long seeds, final long events, final SearchTime time)
-        throws Exception
+    static Result hunt(final Mutant mutant, final long[] bases, final long seeds, final long events) throws Exception
     {
         final Class<?> swarmClass = new MutantLoader(mutant).loadClass(Swarm.class.getName());
         final long[] needed = new long[bases.length];
         String violation = null;
         for (int i = 0; i < bases.length; i++)
         {
-            final Object swarm = hunt(swarmClass, mutant, bases[i], seeds, events, time);
+            final Object swarm = hunt(swarmClass, mutant, bases[i], seeds, events);
             final String found = (String)swarmClass.getMethod("violation").invoke(swarm);
             needed[i] = null == found ? 0 : (long)swarmClass.getMethod("seedsNeeded").invoke(swarm);
             violation = null == found ? violation : found;
@@ -85,8 +84,8 @@ final class MutantHunt
     }
 
     private static Object hunt(
-        final Class<?> swarmClass, final Mutant mutant, final long base, final long seeds, final long events,
-        final SearchTime time) throws Exception
+        final Class<?> swarmClass, final Mutant mutant, final long base, final long seeds, final long events)
+        throws Exception
     {
         final Constructor<?> constructor = swarmClass.getConstructor(long.class, long.class, long.class);
         final Object swarm = constructor.newInstance(base, seeds, events);
@@ -104,30 +103,16 @@ final class MutantHunt
         final Thread hunter = new Thread(hunt, "hunter");
         hunter.setDaemon(true);
         hunter.start();
-        long endNs = time.usedNs() + TIMEOUT_NS;
-        boolean isCutOff = false;
-        while (time.usedNs() < endNs)
+        final long endNs = PROCESS.getProcessCpuTime() + TIMEOUT_NS;
+        while (!hunter.join(Duration.ofSeconds(1)))
         {
-            try
+            if (PROCESS.getProcessCpuTime() > endNs)
             {
-                hunt.get(1, TimeUnit.SECONDS);
-                if (isCutOff)
-                {
-                    throw new CancellationException("the hunt for " + mutant.rule() + " has used up its time");
-                }
-                return swarm;
-            }
-            catch (final TimeoutException goesOn)
-            {
-                if (time.isUp() && !isCutOff)
-                {
-                    isCutOff = true;
-                    endNs = time.usedNs() + LAST_SEED_NS;
-                    hunter.interrupt();
-                }
+                throw new TimeoutException("the hunt for \"" + mutant + "\" from seed " + base + " does not end");
             }
         }
-        throw new TimeoutException("the hunt for \"" + mutant.rule() + "\" from seed " + base + " does not end");
+        hunt.get();
+        return swarm;
     }
 
     private static LongConsumer asSimulation(final Method simulate) throws IllegalAccessException
@@ -147,7 +132,7 @@ final class MutantHunt
             {
                 final Result result = hunt(
                     mutant, bases(Long.parseLong(args[0]), Integer.parseInt(args[1])), Long.parseLong(args[2]),
-                    Long.parseLong(args[3]), new SearchTime());
+                    Long.parseLong(args[3]));
                 System.out.println(result);
                 hunted++;
                 found += result.isFound() ? 1 : 0;

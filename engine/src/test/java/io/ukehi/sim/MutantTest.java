@@ -3,75 +3,82 @@ package io.ukehi.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.ukehi.Repository;
-import io.ukehi.internal.settings.SettingList;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Random;
-import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /**
- * Tests the simulator, which must notice each rule that is broken on purpose in the production code. A run hunts two of
- * these faults, which {@code ukehi.sim.further.seed} chooses. {@code -Dukehi.sim.mutants=all} hunts all of them, a part
- * of a rule's name those that have it, and {@code #12} those of a row. {@code -Dukehi.sim.bases=5} hunts from so many
- * first seeds. The test prints a table: rule, row of {@code rules.md}, seeds needed (median and most), and violation.
- * <p>
- * CI gives both hunts one {@link SearchTime}. A list of the rare faults would do that job too, but each change of the
- * simulator's random draws would outdate it, and CI would then fail by chance.
+ * Tests the simulator, which must notice each rule that is broken on purpose in the production code.
+ * {@code ukehi.sim.mutants} chooses these faults: {@code all}, {@code 3/20} for the third of twenty parts, {@code #12}
+ * for a row of {@code rules.md}, or a part of a rule's name. The default is the first row.
+ * {@code -Dukehi.sim.bases=5} hunts from so many first seeds. The test prints a table: rule, row, seeds needed (median
+ * and most), and violation.
  */
 @Tag("compute")
 class MutantTest
 {
     private static final long BASE = Long.getLong("ukehi.sim.seed", 1);
-    private static final String WHICH = System.getProperty("ukehi.sim.mutants", "2");
+    private static final String WHICH = System.getProperty("ukehi.sim.mutants", "#1");
     private static final int BASES = Integer.getInteger("ukehi.sim.bases", 1);
     private static final long MAX_SEEDS = 2_000;
     private static final long EVENTS = 20_000;
 
     @Tag("long")
+    @Tag("search")
+    @Timeout(value = 1, unit = TimeUnit.DAYS)
     @Test
     void shouldNoticeARuleThatIsBroken() throws Exception
     {
-        final List<Mutant> mutants = new ArrayList<>(MutantCatalogue.all());
-        if (WHICH.matches("\\d+"))
-        {
-            Collections.shuffle(mutants, new Random(Long.getLong(SettingList.FURTHER_SEED_PROP_NAME, BASE)));
-            mutants.subList(Integer.parseInt(WHICH), mutants.size()).clear();
-        }
-        else if (!"all".equals(WHICH))
-        {
-            mutants.removeIf(mutant -> !mutant.rule().contains(WHICH) && !WHICH.equals("#" + mutant.row()));
-        }
+        final List<Mutant> mutants = chosen(WHICH);
         assertFalse(mutants.isEmpty(), "no rule is called " + WHICH);
         System.out.println("ukehi.sim.seed=" + BASE + ", " + mutants.size() + " mutants");
         final List<Mutant> unnoticed = new ArrayList<>();
-        final SearchTime time = new SearchTime();
-        try
+        for (final Mutant mutant : mutants)
         {
-            for (final Mutant mutant : mutants)
+            final MutantHunt.Result result = MutantHunt.hunt(mutant, MutantHunt.bases(BASE, BASES), MAX_SEEDS, EVENTS);
+            System.out.println(result);
+            if (!result.isFound())
             {
-                final MutantHunt.Result result =
-                    MutantHunt.hunt(mutant, MutantHunt.bases(BASE, BASES), MAX_SEEDS, EVENTS, time);
-                System.out.println(result);
-                if (!result.isFound())
-                {
-                    unnoticed.add(mutant);
-                }
+                unnoticed.add(mutant);
+                System.out.println("replay: ./mvnw -B test -pl engine -am -Dsurefire.failIfNoSpecifiedTests=false " +
+                    "-Dtest=MutantTest -Dukehi.sim.seed=" + BASE + " -Dukehi.sim.bases=" + BASES +
+                    " -Dukehi.sim.mutants=\"" + mutant.rule() + "\"");
             }
         }
-        catch (final CancellationException cutOff)
-        {
-            assumeFalse(unnoticed.isEmpty(), cutOff.getMessage() + "; .ci/release faults has no limit");
-        }
         assertEquals(List.of(), unnoticed);
+    }
+
+    @Test
+    void shouldHaveEachFaultInExactlyOnePart()
+    {
+        final List<Mutant> ofParts =
+            IntStream.rangeClosed(1, 20).boxed().flatMap(part -> chosen(part + "/20").stream()).toList();
+
+        assertEquals(MutantCatalogue.all().size(), ofParts.size());
+        assertTrue(ofParts.containsAll(MutantCatalogue.all()));
+    }
+
+    private static List<Mutant> chosen(final String which)
+    {
+        final List<Mutant> all = MutantCatalogue.all();
+        if (which.matches("[1-9]\\d*/[1-9]\\d*"))
+        {
+            final int part = Integer.parseInt(which.split("/")[0]);
+            final int parts = Integer.parseInt(which.split("/")[1]);
+            return IntStream.range(0, all.size()).filter(i -> i % parts == part - 1).mapToObj(all::get).toList();
+        }
+        return all.stream().filter(
+            mutant -> "all".equals(which) || mutant.rule().contains(which) || which.equals("#" + mutant.row()))
+            .toList();
     }
 
     /**
@@ -113,7 +120,7 @@ class MutantTest
     /** Without git or the history, all sources count as changed. */
     private static List<Path> changedSinceLastRelease() throws IOException, InterruptedException
     {
-        final String release = Files.readString(Repository.ROOT.resolve("src/trials/common.bash"))
+        final String release = Files.readString(Repository.ROOT.resolve("src/trials/lib/common.bash"))
             .replaceAll("(?s).*\nlast_release=(\\w+).*", "$1");
         try
         {

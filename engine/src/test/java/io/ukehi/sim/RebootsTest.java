@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("compute")
 class RebootsTest
 {
     /** In these seeds a new member gets the log much faster than it applies it. */

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
  * disk, in pages that the system believes to be clean. Another fsync would not write them. So the node has to write the
  * data again before it acknowledges any of it.
  */
+@Tag("compute")
 class RestartAfterFailedFsyncTest
 {
     private static final LogConfig CONFIG = new LogConfig()

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 /**
  * State machines that are not the simulator's own: a correct one passes, each way to be wrong is found and reported.
  */
+@Tag("compute")
 class SimApplicationTest
 {
     private static final long SEED = Long.getLong("ukehi.sim.seed", 1);

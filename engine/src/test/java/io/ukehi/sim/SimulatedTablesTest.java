@@ -26,6 +26,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * Runs tables on the engine's own timers, messages and sessions. A {@link TableMachine} throws if the engine gives a
  * call another result than the machine has given, and the simulator compares replies, digests and snapshots.
  */
+@Tag("compute")
 class SimulatedTablesTest
 {
     private static final long SEED = Long.getLong("ukehi.sim.seed", 1);

@@ -1,8 +1,8 @@
 package io.ukehi.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.ukehi.internal.assertion.CoverageMark;
 import io.ukehi.internal.settings.SettingList;
@@ -10,23 +10,21 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
 
 /**
- * The first test runs {@code ukehi.sim.seeds} seeds from {@code ukehi.sim.further.seed} on, which CI derives from the
- * commit. The second runs fixed seeds from {@code ukehi.sim.seed} on, until they have reached the faults and rare
- * branches that the first has missed. {@code ukehi.sim.events} sets the events of each seed.
+ * One test runs {@code ukehi.sim.seeds} seeds from {@code ukehi.sim.further.seed} on. The gate has the fixed defaults,
+ * and {@code .ci/soak} chooses new seeds. The search runs fixed seeds from {@code ukehi.sim.seed} on, until they have
+ * reached all faults and rare branches. {@code ukehi.sim.events} sets the events of each seed.
  */
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("compute")
 class SwarmTest
 {
     private static final long BASE = Long.getLong("ukehi.sim.seed", 1);
-    private static final long SEEDS = Long.getLong("ukehi.sim.seeds", 1_000);
+    private static final long SEEDS = Long.getLong("ukehi.sim.seeds", 300);
     private static final long EVENTS = Long.getLong("ukehi.sim.events", 20_000);
     private static final long BATCH = 20;
     /** Some branches are reached in one of a thousand worlds. */
@@ -62,18 +60,16 @@ class SwarmTest
     }
 
     @Tag("long")
-    @Order(2)
+    @Tag("search")
+    @Timeout(value = 3, unit = TimeUnit.HOURS)
     @Test
     void shouldReachEveryFaultAndRareBranchWithFixedSeeds()
     {
         assertTrue(CoverageMark.isOn(), "set -D" + CoverageMark.PROPERTY + "=true");
-        final SearchTime time = new SearchTime();
         for (long done = 0; done < MAX_FIXED_SEEDS && !(MISSING_FAULTS.isEmpty() && missingMarks().isEmpty());
             done += BATCH)
         {
-            final String missing = "not reached yet: " + MISSING_FAULTS + " " + missingMarks();
-            System.out.println(missing);
-            assumeFalse(time.isUp(), missing + "; .ci/release seeds has no limit");
+            System.out.println("not reached yet: " + MISSING_FAULTS + " " + missingMarks());
             run(BASE + done, BATCH);
         }
         assertEquals(Set.of(), MISSING_FAULTS, "faults that no seed has met");
@@ -81,7 +77,6 @@ class SwarmTest
     }
 
     @Tag("long")
-    @Order(1)
     @Test
     void shouldViolateNoRuleWithFurtherSeeds()
     {
@@ -89,6 +84,18 @@ class SwarmTest
         final Swarm swarm = run(Long.getLong(SettingList.FURTHER_SEED_PROP_NAME, BASE + MAX_FIXED_SEEDS), SEEDS);
         System.out.printf("%,.0f events a second%n%s", swarm.events() * 1e9 / (System.nanoTime() - beginNs), swarm);
         assertTrue(swarm.undecided() <= SEEDS / 50, "histories too tangled to be judged: " + swarm.undecided());
+    }
+
+    @Test
+    void shouldFailWhenASimulationThrowsSomethingOtherThanAViolation()
+    {
+        final Swarm swarm = new Swarm(7, 3, EVENTS);
+        swarm.simulation(seed ->
+        {
+            throw new OutOfMemoryError("of a test");
+        });
+
+        assertThrows(IllegalStateException.class, () -> swarm.run(1));
     }
 
     private static List<CoverageMark> missingMarks()

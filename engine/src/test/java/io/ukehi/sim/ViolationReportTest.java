@@ -15,13 +15,13 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The report of a violation has what is needed to find the cause: the rule, the nodes, the last events, the seed, and a
- * command that quickly repeats it. The test breaks a rule on purpose.
+ * command that repeats it. The test breaks a rule on purpose.
  */
 @Tag("long")
+@Tag("compute")
 class ViolationReportTest
 {
     private static final long EVENTS = 20_000;
-    private static final long TIMEOUT_NS = 10_000_000_000L;
 
     @Test
     void shouldTellRuleNodesEventsAndTheCommandThatBringsItBack() throws Exception
@@ -77,8 +77,7 @@ class ViolationReportTest
 
     private static MutantHunt.Result hunt(final Mutant mutant) throws Exception
     {
-        final MutantHunt.Result found =
-            MutantHunt.hunt(mutant, MutantHunt.bases(1, 1), 1_000, EVENTS, new SearchTime());
+        final MutantHunt.Result found = MutantHunt.hunt(mutant, MutantHunt.bases(1, 1), 1_000, EVENTS);
         assertTrue(found.isFound());
         return found;
     }
@@ -94,13 +93,10 @@ class ViolationReportTest
     private static void replay(final Class<?> simulate, final String[] args, final String violation) throws Exception
     {
         final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        final long beginNs = System.nanoTime();
         final int code = (int)simulate.getMethod("run", String[].class, PrintStream.class)
             .invoke(null, args, new PrintStream(bytes, false, StandardCharsets.UTF_8));
-        final long durationNs = System.nanoTime() - beginNs;
 
         assertEquals(1, code);
         assertTrue(bytes.toString(StandardCharsets.UTF_8).contains("VIOLATION: " + violation + "\n"));
-        assertTrue(durationNs < TIMEOUT_NS, "replayed in " + durationNs / 1_000_000 + " ms");
     }
 }

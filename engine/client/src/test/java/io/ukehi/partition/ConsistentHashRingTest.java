@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A key has one node, the same everywhere; few keys move when nodes come and go, and it is said which. */
+@Tag("compute")
 class ConsistentHashRingTest
 {
     private static final int KEYS = 1_000_000;

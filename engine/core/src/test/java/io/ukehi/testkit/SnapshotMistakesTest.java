@@ -11,6 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("compute")
 class SnapshotMistakesTest
 {
     private static StateMachineTester<FaultySet> run(final FaultySet.Mistake mistake, final boolean hasDigest)

@@ -18,6 +18,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** A cache is in neither the digest nor the snapshot, so only replies and answers show that a loader has kept it. */
+@Tag("compute")
 class StaleCacheTest
 {
     /** Counters, of which a command raises one and a query reads one. */

@@ -25,6 +25,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+@Tag("compute")
 class TesterKeysAndNamesTest
 {
     private static final RequestKey KEY = RequestKey.of("k");

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** When members with checks, which need no common index, freeze and write a state that is worth a turn. */
+@Tag("compute")
 class CheckedSnapshotsTest extends ThreeMembers
 {
     private static final int STATE = 1_000_000;

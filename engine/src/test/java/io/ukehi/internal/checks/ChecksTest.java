@@ -24,6 +24,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+@Tag("compute")
 class ChecksTest extends ThreeMembers
 {
     private static final SnapshotPolicy AT_EACH_ENTRY = SnapshotPolicy.BY_HAND.withEntries(1).keeping(1000, 1000)

@@ -53,6 +53,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /** {@code ukehi backup} and {@code ukehi restore} with running members. */
 @Tag("cluster")
 @Timeout(180)
+@Tag("smoke")
 class BackupCommandTest
 {
     private static final long WAIT_S = 180;

@@ -32,6 +32,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 @Tag("process")
 @Tag("long")
 @Timeout(120)
+@Tag("smoke")
 class ClusterProcessTest
 {
     private static final int SIZE = 3;

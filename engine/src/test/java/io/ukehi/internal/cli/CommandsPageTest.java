@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** Every command line that the manual shows is one that {@code ukehi} understands. */
+@Tag("compute")
 class CommandsPageTest
 {
     private static final Pattern INLINE = Pattern.compile("`(?:\\./)?ukehi ([a-z][^`]*)`");

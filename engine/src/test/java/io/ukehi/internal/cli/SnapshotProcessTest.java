@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("process")
 @Tag("long")
 @Timeout(180)
+@Tag("smoke")
 class SnapshotProcessTest
 {
     private static final int FILL_LENGTH = 16 * 1024;

@@ -18,6 +18,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The generated tables of the messages agree with the codecs, and the page about the protocol with the node. */
+@Tag("compute")
 class ProtocolPageTest
 {
     @Tag("long")

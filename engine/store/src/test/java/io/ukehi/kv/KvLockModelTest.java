@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
  * are there two holders, and tokens of a lock rise.
  */
 @Tag("long")
+@Tag("compute")
 class KvLockModelTest
 {
     private record Held(long session, long token, long leaseEndNs)

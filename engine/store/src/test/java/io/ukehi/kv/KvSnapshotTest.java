@@ -19,6 +19,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** A snapshot has the state at its beginning, even if the store changes while the snapshot is written. */
+@Tag("compute")
 class KvSnapshotTest
 {
     private static void step(final KvHarness kv, final Random random, final int keys)

@@ -32,6 +32,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * Compares tables with {@link TreeMap}s under random commands, refusals and limits. Meanwhile one machine writes
  * snapshots in slices, abandons some and loads others. A second one gets the same commands and is never disturbed.
  */
+@Tag("compute")
 class TableModelTest
 {
     private static final RefusedException NO = new RefusedException("no");

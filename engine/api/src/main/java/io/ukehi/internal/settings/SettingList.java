@@ -34,7 +34,7 @@ public final class SettingList implements Iterable<Setting<?>>
     /** Where the benchmark of the log has its files. */
     public static final String BENCHMARK_DIR_PROP_NAME = "ukehi.benchmark.dir";
 
-    /** The seed that CI derives from the commit, and passes to all long tests. */
+    /** The first seed of the simulator's search for faults, which {@code .ci/soak} chooses. */
     public static final String FURTHER_SEED_PROP_NAME = "ukehi.sim.further.seed";
 
     /** Follows an unknown name in a message. */

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Thesis 4.1 and 4.3: what is in force, and what a majority of it is. */
+@Tag("compute")
 class MembershipTest
 {
     private static final Configuration THREE = Configuration.ofVoters(1, 2, 3);

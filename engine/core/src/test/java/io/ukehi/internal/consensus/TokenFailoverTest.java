@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
  * writing, whole clusters that restart, and terms whose tokens run out in between. A guard stands for the world.
  */
 @Tag("long")
+@Tag("compute")
 class TokenFailoverTest
 {
     private static final long SECOND = 1_000_000_000L;

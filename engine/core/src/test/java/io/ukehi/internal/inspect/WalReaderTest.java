@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A native log, read without being opened: what is said of it must be what opening it would do. */
+@Tag("compute")
 class WalReaderTest
 {
     private static final String FIRST = SegmentFiles.fileName(0);

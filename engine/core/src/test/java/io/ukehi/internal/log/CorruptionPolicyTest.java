@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What becomes of damage, and of what a machine lost that its log had never fsynced. */
 @BothWriteModes
+@Tag("compute")
 class CorruptionPolicyTest extends RecoveryTest
 {
     private static final String FIRST = SegmentFiles.fileName(0);

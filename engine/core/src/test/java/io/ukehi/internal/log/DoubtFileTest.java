@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a node may have acknowledged and does not hold: it never forgets that, and never makes it less than it is. */
+@Tag("compute")
 class DoubtFileTest
 {
     private static final String NAME = DoubtFile.FILE_NAME;

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Term and vote: they survive everything, never go back, and no vote is ever made up. */
+@Tag("compute")
 class HardStateFileTest
 {
     private static final String NAME = HardStateFile.FILE_NAME;

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The steady state allocates nothing: not to append, hand over, fsync, read, verify or copy frames. */
 @BothWriteModes
+@Tag("smoke")
 class LogAllocationTest
 {
     private static final int BATCH = 32;

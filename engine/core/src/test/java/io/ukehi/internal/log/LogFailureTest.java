@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** What a log does on a disk that fails, once, or is full. */
 @BothWriteModes
+@Tag("compute")
 class LogFailureTest
 {
     @Parameter

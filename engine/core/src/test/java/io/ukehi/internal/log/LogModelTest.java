@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * -Dukehi.log.seeds=N} more of them.
  */
 @Tag("long")
+@Tag("compute")
 class LogModelTest
 {
     private static final int SEEDS = Integer.getInteger("ukehi.log.seeds", 20);

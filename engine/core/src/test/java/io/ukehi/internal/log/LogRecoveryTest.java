@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * What is made of the bytes that are found: a clean end, a torn tail, or damage. Each test puts together a directory,
  * does something to it, and opens it.
  */
+@Tag("compute")
 class LogRecoveryTest extends RecoveryTest
 {
     private int lastFrame()

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files of a log that are gone leave no damaged byte behind: they are missed all the same. */
+@Tag("compute")
 class MissingSegmentsTest
 {
     private static final int SEGMENTS = 4;

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Segments that are made out of those that were given up, and what a crash finds of either. */
 @BothWriteModes
+@Tag("compute")
 class SpareSegmentsTest
 {
     private static final int SEGMENT_LENGTH = 8 * 1024;

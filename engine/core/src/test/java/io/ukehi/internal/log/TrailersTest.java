@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A mark after its batch saves a write, and tells a start as much as a mark in the header. */
+@Tag("compute")
 class TrailersTest
 {
     private static final int SEGMENT_LENGTH = 64 * 1024;

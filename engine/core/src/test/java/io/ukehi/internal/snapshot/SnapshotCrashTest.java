@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
  * have kept any part of the data that was not fsynced. The newest snapshot that was reported durable must be there
  * undamaged, or a newer one.
  */
+@Tag("compute")
 class SnapshotCrashTest
 {
     private static final int SUBSETS = 6;

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("compute")
 class SnapshotStoreTest
 {
     private final SimDisk disk = new SimDisk();

@@ -24,6 +24,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The table against a plain list, while it grows, shrinks and is written to snapshots. */
+@Tag("compute")
 class KeyTableTest
 {
     private static final byte[] NO_OWNER = new byte[0];

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The pending timers of a state machine, beside a map that cannot be wrong. */
+@Tag("compute")
 class TimersTest
 {
     private static final int MILLION = 1_000_000;

@@ -24,6 +24,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("compute")
 class ClientAdapterTest
 {
     private static final long CLUSTER_ID = 0x1122334455667788L;

@@ -46,6 +46,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("compute")
 class PeerAdapterTest extends PeerMessageTest
 {
     private static final int SCHEMA_OFFSET = 4;

@@ -50,6 +50,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** {@code ukehi wal ...} on real directories: native ones, older ones, valid and damaged. */
+@Tag("compute")
 class WalCommandTest
 {
     private static final int SEGMENT_LENGTH = 16 * 1024;

@@ -22,6 +22,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("compute")
 class DatagramKeyTest
 {
     private static final byte[] SECRET = Der.hex("000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f");

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Directories in the older formats are read exactly, and never with a gap, even if they are damaged. */
+@Tag("compute")
 class OlderLogTest
 {
     private static final String LAST = SegmentFiles.fileName(2);

@@ -1,0 +1,111 @@
+# shellcheck shell=bash
+# The steps of .ci/run, full, soak and release. A step is called KIND or KIND/PART. The function step_KIND runs it, and
+# gets the part and the hash of the step's sources.
+. .ci/results.bash
+. .ci/maven.bash
+
+# shellcheck disable=SC2034  # The scripts that source this file use it.
+readonly FULL_STEPS='lint quick compute system boot4 aeron examples jdk21'
+readonly FAULT_PARTS=20
+
+# Lists the files whose change outdates a step's result: sources_of STEP
+sources_of()
+{
+    local manual='README\.md$|^src/site/'
+    case $1 in
+        seeds/* | faults/* | branches)
+            all_files | grep -E '^(\.ci/|\.mvn/|mvnw|pom\.xml|codecs/|engine/|src/build/|src/examples/)' ;;
+        campaign/*)
+            all_files | grep -vE "$manual|/src/test/|^benchmarks/|^src/trials/(scenarios|measurements)/" ;;
+        scenarios/*)
+            all_files | grep -vE "$manual|^src/trials/(campaign/|measurements/|scenarios/.*\.sh$)"
+            echo "src/trials/$1.sh"
+            ! grep -qE 'README|src/site' "src/trials/$1.sh" || all_files | grep -E "$manual" ;;
+        # JUnit tests read the manual and the scripts too.
+        *) all_files ;;
+    esac
+}
+
+needs_build() { [[ ! $1 =~ ^(lint|quick|examples|jdk21)$ ]]; }
+
+step_lint()
+{
+    command -v shellcheck > /dev/null || not_run "it needs shellcheck"
+    repeat_with .ci/lint
+    .ci/lint
+}
+
+# The README's test command.
+step_quick() { tests verify; }
+
+# These tests do not depend on real time, so they can share the CPUs.
+compute_tests() { built_tests test -Pstress -Dgroups='long & compute & !search' -DforkCount=2 "$@"; }
+step_compute() { compute_tests; }
+step_sample() { compute_tests -Dukehi.raft.seeds=500; }
+
+# Only the profile "stress" compiles and checks the trials' programs, so these two steps skip neither.
+system_tests() { tests -Pstress -Dmaven.compiler.useIncrementalCompilation=false "$@"; }
+step_system() { system_tests verify -Dgroups='long & !compute & !search'; }
+step_smoke() { system_tests package -Dgroups='long & smoke'; }
+
+# A program chooses its versions of Spring Boot and Aeron after Ukehi was compiled.
+step_boot4() { named_tests :ukehi-examples -Dwallet.spring-boot.version=4.0.10 -Dtest='com/example/wallet/*Test'; }
+step_aeron()
+{
+    local version=1.52.2 said
+    local fetch=(./mvnw -B -q -U -N dependency:get -Dartifact="io.aeron:aeron-cluster:$version")
+    repeat_with "${fetch[@]}"
+    if ! said=$("${fetch[@]}" 2>&1); then
+        [[ $said != *'Could not find artifact io.aeron'* ]] || not_run "Maven's repository does not have Aeron $version"
+        echo "$said"
+        return 1
+    fi
+    named_tests engine -Daeron.version="$version" \
+        -Dtest='io/ukehi/internal/aeron/**/*Test,NodeMembersTest,ClusterGatewayTest'
+}
+
+step_jdk21()
+{
+    has_jdk21 || not_run "it needs JDK 21, in /usr/lib/jvm or in JAVA21_HOME"
+    tests verify '-Djdk.version=[21,22)'
+}
+
+step_examples()
+{
+    local copy example code=0
+    # The examples compile with the JDK that runs Maven, which may be too old.
+    local jdk=(org.apache.maven.plugins:maven-toolchains-plugin:3.3.0:select-jdk-toolchain '-Dtoolchain.jdk.version=[21,)')
+    repeat_with .ci/full --retry examples
+    ./mvnw -B -DskipTests install && copy=$(mktemp -d) || return
+    for example in src/examples/*/pom.xml; do
+        cp -r "${example%/*}" "$copy" && ./mvnw -B -f "$copy/${example#src/examples/}" "${jdk[@]}" verify || code=1
+    done
+    rm -rf "$copy"
+    return "$code"
+}
+
+# The hash chooses the seeds, so changed sources get new ones, and unchanged sources continue with the next part.
+step_seeds()
+{
+    named_tests engine -Dtest=SwarmTest#shouldViolateNoRuleWithFurtherSeeds -Dtest.timeout=1h \
+        -Dukehi.sim.seeds=1000 -Dukehi.sim.further.seed=$((16#$2 + ($1 - 1) * 1000))
+}
+step_faults() { named_tests engine -Dtest=MutantTest#shouldNoticeARuleThatIsBroken -Dukehi.sim.mutants="$1/$FAULT_PARTS"; }
+step_branches() { named_tests engine -Dtest=SwarmTest#shouldReachEveryFaultAndRareBranchWithFixedSeeds; }
+
+# Runs a script of src/trials. One that has found something bad has failed, even if it then lacks something.
+trial()
+{
+    local output=${record:?}/trial.log code=0 need
+    repeat_with "$@"
+    "$@" 2>&1 | (trap '' TERM; exec tee "$output") || code=$?
+    if [ "$code" = 2 ] && ! grep -q '^BAD' "$output" && need=$(grep -m 1 '^this trial needs ' "$output"); then
+        not_run "$need"
+    fi
+    return "$code"
+}
+step_scenarios() { trial "src/trials/scenarios/$1.sh"; }
+# This measurement has a verdict too: no member may exceed its budget of memory.
+step_memory() { trial src/trials/measurements/client-memory.sh; }
+# Many seeds of five minutes combine more features than a few long ones.
+step_campaign() { trial env DURATION=300 src/trials/campaign/seeds.sh $((16#${2:0:7} + $1)) 1; }
