@@ -8,10 +8,10 @@ unset "${!UKEHI_@}"
 # Maven runs in a copy, because the tree may be the kept build of a release, which other trials rely on.
 mkdir source
 tar -C "$tree" --exclude=./{.git,.ukehi,target} -c . | tar -C source -x
+# Both builds get the same tests, or their figures could not be compared.
+tests=engine/src/test/java/io/ukehi/node
+cp "$trials/../../$tests"/{HostileClientTest,MembershipProcessTest}.java "source/$tests"
 (cd source && JAVA_HOME=$jdk ./mvnw -B test -pl engine -am -Dcheckstyle.skip -Dmaven.main.skip \
     -Dsurefire.failIfNoSpecifiedTests=false -Dtest=HostileClientTest,MembershipProcessTest) > tests.log 2>&1 ||
     bad "the tests have failed: $(grep -m 5 -F '[ERROR]' tests.log)"
-
-# The tests of 0.6.0 do not mark their figures.
-grep '^measured: ' tests.log || sed -nE '/^\[/d; / p50 |longest gap/s/^/measured: /p' tests.log | grep . ||
-    bad "the tests have printed no figures"
+grep '^measured: ' tests.log || bad "the tests have printed no figures"

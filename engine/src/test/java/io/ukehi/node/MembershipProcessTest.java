@@ -315,7 +315,7 @@ class MembershipProcessTest
         }
         final double longestTimeouts = longestNs / 1e6 / CounterProcess.ELECTION_TIMEOUT_MS;
         System.out.printf(
-            "measured: %d changes%s; %.1f election timeouts each, the longest %.1f; longest gap %.1f ms%n", CHANGES,
+            "measured: changes: %d%s; %.1f election timeouts each, the longest %.1f; longest gap %.1f ms%n", CHANGES,
             text, sumNs / 1e6 / CounterProcess.ELECTION_TIMEOUT_MS / CHANGES, longestTimeouts, load.takeGapMs());
         assertTrue(counts[AdminOutcome.DONE.ordinal()] > 0, text.toString());
     }
