@@ -56,6 +56,9 @@ class HostileClientTest
     private static final long CONNECTS = Long.getLong("ukehi.hostile.connects", 600);
     private static final long RATE = Long.getLong("ukehi.hostile.rate", 20_000);
     private static final int ROUNDS = Integer.getInteger("ukehi.hostile.rounds", 1);
+    private static final int LEAST_ANSWERS = 20;
+    /** A short attack is repeated up to so many times, because the whole machine may have stood still during it. */
+    private static final int SPARE_ROUNDS = 3;
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(500);
     private static final int SESSION_LIMIT = 128;
@@ -181,7 +184,7 @@ class HostileClientTest
         final Histogram before = new Histogram(TimeUnit.MINUTES.toNanos(1), 3);
         final Histogram during = new Histogram(TimeUnit.MINUTES.toNanos(1), 3);
         worker.measure();
-        for (int round = 0; round < ROUNDS; round++)
+        for (int round = 0; round < ROUNDS + (during.getTotalCount() < LEAST_ANSWERS ? SPARE_ROUNDS : 0); round++)
         {
             final int number = round;
             Thread.sleep(2_000);
@@ -195,7 +198,7 @@ class HostileClientTest
             what, during.getTotalCount(), during.getValueAtPercentile(50) / 1e3,
             during.getValueAtPercentile(99) / 1e3, during.getMaxValue() / 1e3,
             before.getValueAtPercentile(50) / 1e3, before.getValueAtPercentile(99) / 1e3);
-        assertTrue(during.getTotalCount() > 0, "no command was answered during the " + what);
+        assertTrue(during.getTotalCount() >= LEAST_ANSWERS, "hardly a command was answered during the " + what);
     }
 
     /** Ids of this process's threads, as the kernel knows them, of clients and media drivers. */
