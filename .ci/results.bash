@@ -51,6 +51,8 @@ hash_of()
 
 interrupt()
 {
+    # The step may have found a failure already, which its next run must not hide.
+    ! grep -qasE '<<< (FAILURE|ERROR)|^BAD' "${record:-$records}/log" || cp "$record/log" "$record/failure-interrupted.log"
     [ -z "$running" ] || { kill -- "-$running"; wait "$running"; } 2> /dev/null
     echo "interrupted" >&2
     exit "$1"
@@ -66,6 +68,8 @@ begin()
     trap 'interrupt 129' HUP
     trap 'interrupt 130' INT
     trap 'interrupt 143' TERM
+    # These would make the tests of src/trials run other builds than the recorded one.
+    unset CHECKOUT OLD
     . .ci/tools
 }
 
@@ -115,7 +119,8 @@ execute()
         result="passed: $result"
     fi
     if [ "$2" != "$(hash_of "$1")" ]; then
-        result="failed: $1: its sources have changed while it ran, so run it again"
+        [ "$code" != 0 ] || result="failed: $1"
+        result+=$'\n'"    Its sources have changed while it ran, so run it again."
     elif [[ $result != 'not run'* || $failures = 0 ]]; then
         # A retry that could not run leaves the failure standing.
         echo "$result" > "$record/result.new" && mv "$record/result.new" "$record/result"
@@ -170,6 +175,7 @@ finish()
         [[ $accepted != *failed ]] || echo "A failed step runs again when its sources change, or with --retry."
         exit "$FAILED"
     fi
+    [ "$passed_count" != 0 ] || exit "$NOT_RUN"
     [ "$not_run_count" = 0 ] || exit "$1"
     exit 0
 }

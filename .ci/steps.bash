@@ -19,8 +19,9 @@ sources_of()
             all_files | grep -vE "$manual|/src/test/|^benchmarks/|^src/trials/(scenarios|measurements)/" ;;
         scenarios/*)
             all_files | grep -vE "$manual|^src/trials/(campaign/|measurements/|scenarios/.*\.sh$)"
-            echo "src/trials/$1.sh"
-            ! grep -qE 'README|src/site' "src/trials/$1.sh" || all_files | grep -E "$manual" ;;
+            # One scenario may run another.
+            { echo "/${1#*/}.sh"; grep -oE '/[a-z-]+\.sh' "src/trials/$1.sh"; } | grep -Ff - <(all_files)
+            ! grep -qE 'README|site/' "src/trials/$1.sh" || all_files | grep -E "$manual" ;;
         # JUnit tests read the manual and the scripts too.
         *) all_files ;;
     esac
@@ -38,15 +39,23 @@ step_lint()
 # The README's test command.
 step_quick() { tests verify; }
 
-# These tests do not depend on real time, so they can share the CPUs.
-compute_tests() { built_tests test -Pstress -Dgroups='long & compute & !search' -DforkCount=2 "$@"; }
-step_compute() { compute_tests; }
-step_sample() { compute_tests -Dukehi.raft.seeds=500; }
+# These tests do not depend on real time, so they can share the CPUs. An endless loop ignores JUnit's interrupt, so
+# Surefire gets a timeout too.
+compute_tests() { built_tests test -Pstress -DforkCount=2 -Dsurefire.timeout=3600 "$@"; }
+step_compute() { compute_tests -Dgroups='long & compute & !search'; }
+# The exhaustive tests take fewer cases here, so they end before the JVM's second compiler has paid for itself.
+step_sample()
+{
+    compute_tests -Dgroups='long & compute & !search & !slow' -Dtest.jit=-XX:TieredStopAtLevel=1 \
+        -Dukehi.raft.seeds=300 -Dukehi.kv.seeds=200 -Dukehi.async.seeds=20 -Dukehi.crash.subsets=3 \
+        -Dukehi.bit.stride=101 -Dukehi.flip.stride=997
+}
 
 # Only the profile "stress" compiles and checks the trials' programs, so these two steps skip neither.
 system_tests() { tests -Pstress -Dmaven.compiler.useIncrementalCompilation=false "$@"; }
 step_system() { system_tests verify -Dgroups='long & !compute & !search'; }
-step_smoke() { system_tests package -Dgroups='long & smoke'; }
+# The benchmarks have no such test, and their jar is slow to build.
+step_smoke() { system_tests package -Dgroups='long & smoke' -pl '!benchmarks'; }
 
 # A program chooses its versions of Spring Boot and Aeron after Ukehi was compiled.
 step_boot4() { named_tests :ukehi-examples -Dwallet.spring-boot.version=4.0.10 -Dtest='com/example/wallet/*Test'; }
@@ -84,21 +93,34 @@ step_examples()
     return "$code"
 }
 
-# The hash chooses the seeds, so changed sources get new ones, and unchanged sources continue with the next part.
-step_seeds()
+# The hash chooses the seeds, so changed sources get new ones. But a step keeps its seed until that has passed, or any
+# edit would turn a failure into a pass: with_seed NEW-SEED FUNCTION
+with_seed()
+{
+    local kept=${record:?}/../seed
+    [ -s "$kept" ] || echo "$1" > "$kept"
+    "$2" "$(cat "$kept")" && rm "$kept"
+}
+swarm()
 {
     named_tests engine -Dtest=SwarmTest#shouldViolateNoRuleWithFurtherSeeds -Dtest.timeout=1h \
-        -Dukehi.sim.seeds=1000 -Dukehi.sim.further.seed=$((16#$2 + ($1 - 1) * 1000))
+        -Dukehi.sim.seeds=1000 -Dukehi.sim.further.seed="$1"
 }
+step_seeds() { with_seed $((16#$2 + ($1 - 1) * 1000)) swarm; }
 step_faults() { named_tests engine -Dtest=MutantTest#shouldNoticeARuleThatIsBroken -Dukehi.sim.mutants="$1/$FAULT_PARTS"; }
 step_branches() { named_tests engine -Dtest=SwarmTest#shouldReachEveryFaultAndRareBranchWithFixedSeeds; }
 
 # Runs a script of src/trials. One that has found something bad has failed, even if it then lacks something.
 trial()
 {
-    local output=${record:?}/trial.log code=0 need
+    local output=${record:?}/trial.log code=0 need name environment=()
+    # Many variables change what a trial does, so it gets only those that describe the machine.
+    for name in $(compgen -e); do
+        [[ ! $name =~ ^(PATH|HOME|USER|LANG|TMPDIR|PORT|LOGS)$|^(JAVA.*_HOME|JAVA_TOOL_|MAVEN_|AERON_|LC_)|proxy|PROXY ]] ||
+            environment+=("$name=${!name}")
+    done
     repeat_with "$@"
-    "$@" 2>&1 | (trap '' TERM; exec tee "$output") || code=$?
+    env -i "${environment[@]}" "$@" 2>&1 | (trap '' TERM; exec tee "$output") || code=$?
     if [ "$code" = 2 ] && ! grep -q '^BAD' "$output" && need=$(grep -m 1 '^this trial needs ' "$output"); then
         not_run "$need"
     fi
@@ -108,4 +130,5 @@ step_scenarios() { trial "src/trials/scenarios/$1.sh"; }
 # This measurement has a verdict too: no member may exceed its budget of memory.
 step_memory() { trial src/trials/measurements/client-memory.sh; }
 # Many seeds of five minutes combine more features than a few long ones.
-step_campaign() { trial env DURATION=300 src/trials/campaign/seeds.sh $((16#${2:0:7} + $1)) 1; }
+campaign() { trial src/trials/campaign/seeds.sh "$1" 1; }
+step_campaign() { with_seed $((16#${2:0:7} + $1)) campaign; }

@@ -2,6 +2,7 @@ package io.ukehi;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -42,7 +43,7 @@ class CiScriptsTest
     @Test
     void shouldTellFailedFromNotRun() throws Exception
     {
-        scenario("good", "");
+        scenario("good", "[ -z \"$KILLS\" ]");
         scenario("lacks", "echo 'this trial needs root'; exit 2");
         scenario("broken", "echo 'cannot compile'; exit 2");
         scenario("bad", "echo 'BAD: a write is lost'; echo 'this trial needs root'; exit 2");
@@ -58,7 +59,7 @@ class CiScriptsTest
     {
         scenario("a", "");
         scenario("b", "[ ! -e target/ended ] || exit 0; trap 'echo ends; touch target/ended' EXIT; " +
-            "sleep 600 & kill \"$SCRIPT\"; wait");
+            "sleep 600 & kill \"$(cat target/pid)\"; wait");
         scenario("c", "");
 
         run(143, "release scenarios");
@@ -136,6 +137,22 @@ class CiScriptsTest
         assertFalse(run(1, "release faults").contains("=== faults"));
     }
 
+    @Test
+    void shouldTakeNewSeedsOnlyWhenTheFailedOnesHavePassed() throws Exception
+    {
+        script("mvnw", REPORT.formatted("") +
+            "grep -o 'seed=[0-9]*' <<< $* >> target/started || exit 0; ls engine/fix");
+
+        run(1, "release seeds/1");
+        script("engine/fix", "");
+        run(0, "release seeds/1");
+        script("engine/Node.java", "");
+        run(0, "release seeds/1");
+
+        assertEquals(started().get(0), started().get(1));
+        assertNotEquals(started().get(1), started().get(2));
+    }
+
     private static void assertSays(final String pattern, final String output)
     {
         assertTrue(output.matches("(?s).*" + pattern + ".*"), output);
@@ -143,8 +160,8 @@ class CiScriptsTest
 
     private String run(final int exitCode, final String command) throws Exception
     {
-        return Child.run(
-            exitCode, new ProcessBuilder("bash", "-c", "SCRIPT=$$ exec .ci/" + command).directory(tree.toFile()));
+        final String line = "mkdir -p target; echo $$ > target/pid; KILLS=0 exec .ci/" + command;
+        return Child.run(exitCode, new ProcessBuilder("bash", "-c", line).directory(tree.toFile()));
     }
 
     private List<String> started() throws IOException

@@ -26,9 +26,9 @@ class TestSelectionTest
 
     /** All steps that choose their tests by tags leave the searches out. */
     @Test
-    void shouldHaveAStepForEachSearch()
+    void shouldHaveAStepForEachSearch() throws IOException
     {
-        final List<String> searches = Repository.sources("test").stream()
+        final List<String> searches = testSources().stream()
             .flatMap(file -> SEARCH.matcher(read(file)).results()).map(search -> search.group(1)).toList();
 
         assertFalse(searches.isEmpty());
@@ -37,13 +37,12 @@ class TestSelectionTest
 
     /** The scripts let Maven pass modules that lack these tests, so a renamed test would silently not run. */
     @Test
-    void shouldHaveEachTestThatAScriptNames()
+    void shouldHaveEachTestThatAScriptNames() throws IOException
     {
         final List<String> names = Pattern.compile("-Dtest='?([^' ]+?)[';\\s]").matcher(read(STEPS)).results()
             .flatMap(option -> Stream.of(option.group(1).split(","))).toList();
         assertTrue(names.size() > 5, names::toString);
-        final List<Path> tests = new ArrayList<>(Repository.sources("test"));
-        tests.add(ROOT.resolve("src/examples/wallet/src/test/java/com/example/wallet/WalletApplicationTest.java"));
+        final List<Path> tests = testSources();
         for (final String name : names)
         {
             final String[] parts = name.split("#");
@@ -57,12 +56,20 @@ class TestSelectionTest
     @Test
     void shouldFindEveryTestByTheNameOfItsFile() throws IOException
     {
-        final List<Path> tests = new ArrayList<>(Repository.sources("test"));
-        try (Stream<Path> files = Files.walk(ROOT.resolve("benchmarks/src/test/java")))
-        {
-            files.forEach(tests::add);
-        }
-        assertEquals(List.of(), tests.stream().filter(file -> file.toString().matches(".*(?<!Test)\\.java"))
+        assertEquals(List.of(), testSources().stream().filter(file -> file.toString().matches(".*(?<!Test)\\.java"))
             .filter(file -> TEST.matcher(read(file)).find()).toList());
+    }
+
+    private static List<Path> testSources() throws IOException
+    {
+        final List<Path> tests = new ArrayList<>(Repository.sources("test"));
+        for (final String directory : List.of("benchmarks/src", "src"))
+        {
+            try (Stream<Path> files = Files.walk(ROOT.resolve(directory)))
+            {
+                files.filter(file -> file.toUri().getPath().matches(".*/src/test/java/.*\\.java")).forEach(tests::add);
+            }
+        }
+        return tests;
     }
 }

@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The example's order book: three processes, of which the leader is killed while a trader is at work. */
-@Tag("compute")
 class OrderBookTest
 {
     private static final Path README = Repository.ROOT.resolve("src/examples/order-book/README.md");

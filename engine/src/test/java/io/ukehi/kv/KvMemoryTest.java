@@ -134,6 +134,7 @@ class KvMemoryTest
 
     /** Some blocks of each size stay, so that no chunk becomes empty by itself. */
     @Tag("long")
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void shouldUseTheGapsThatGrowingValuesLeave(final int seed)

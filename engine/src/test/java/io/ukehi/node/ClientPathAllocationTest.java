@@ -36,7 +36,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("cluster")
 @Tag("long")
 @Timeout(120)
-@Tag("smoke")
 class ClientPathAllocationTest
 {
     private static final int WARM_UP = 150_000;

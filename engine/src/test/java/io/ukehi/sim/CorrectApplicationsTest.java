@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The simulator accuses no state machine of what the engine allows. */
 @Tag("long")
 @Tag("compute")
+@Tag("slow")
 class CorrectApplicationsTest
 {
     /** It answers no queries, and may have a timer that sets itself again. */

@@ -13,6 +13,7 @@ class MixUpsTest
     private static final int SEEDS = 200;
 
     @Tag("long")
+    @Tag("slow")
     @Test
     void shouldKeepClustersApartAndWhole()
     {

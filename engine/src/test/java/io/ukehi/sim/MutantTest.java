@@ -1,5 +1,6 @@
 package io.ukehi.sim;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -23,7 +24,6 @@ import org.junit.jupiter.api.Timeout;
  * {@code -Dukehi.sim.bases=5} hunts from so many first seeds. The test prints a table: rule, row, seeds needed (median
  * and most), and violation.
  */
-@Tag("compute")
 class MutantTest
 {
     private static final long BASE = Long.getLong("ukehi.sim.seed", 1);
@@ -44,17 +44,34 @@ class MutantTest
         final List<Mutant> unnoticed = new ArrayList<>();
         for (final Mutant mutant : mutants)
         {
-            final MutantHunt.Result result = MutantHunt.hunt(mutant, MutantHunt.bases(BASE, BASES), MAX_SEEDS, EVENTS);
-            System.out.println(result);
-            if (!result.isFound())
+            if (!isFound(mutant))
             {
                 unnoticed.add(mutant);
+            }
+        }
+        assertEquals(List.of(), unnoticed);
+    }
+
+    /** Prints the command that repeats the hunt if it finds nothing, crashes or hangs. */
+    private static boolean isFound(final Mutant mutant) throws Exception
+    {
+        boolean isFound = false;
+        try
+        {
+            final MutantHunt.Result result = MutantHunt.hunt(mutant, MutantHunt.bases(BASE, BASES), MAX_SEEDS, EVENTS);
+            System.out.println(result);
+            isFound = result.isFound();
+            return isFound;
+        }
+        finally
+        {
+            if (!isFound)
+            {
                 System.out.println("replay: ./mvnw -B test -pl engine -am -Dsurefire.failIfNoSpecifiedTests=false " +
                     "-Dtest=MutantTest -Dukehi.sim.seed=" + BASE + " -Dukehi.sim.bases=" + BASES +
                     " -Dukehi.sim.mutants=\"" + mutant.rule() + "\"");
             }
         }
-        assertEquals(List.of(), unnoticed);
     }
 
     @Test
@@ -81,13 +98,24 @@ class MutantTest
             .toList();
     }
 
+    /** A change of a source must not leave a mutant behind whose text is no longer there. */
+    @Tag("long")
+    @Tag("compute")
+    @Test
+    void shouldFitTheSourcesItChanges()
+    {
+        assertAll(MutantCatalogue.all().stream()
+            .map(mutant -> () -> mutant.applyTo(Files.readString(MutantLoader.sourceOf(mutant)))));
+        assertTrue(MutantCatalogue.all().size() >= 30);
+    }
+
     /**
-     * A source that was changed must not leave a mutant behind that is none. The hunt before a release compiles all
-     * mutants, so this test compiles only those whose source or catalogue has changed since the last release.
+     * The hunt before a release compiles all mutants, so this test compiles only those whose source or catalogue has
+     * changed since the last release. It is not in the gate, because their number grows with each change.
      */
     @Tag("long")
     @Test
-    void shouldFitTheSourcesItChanges() throws Exception
+    void shouldCompileWithTheSourcesThatHaveChanged() throws Exception
     {
         final List<Path> changed = changedSinceLastRelease();
         final StringBuilder catalogues = new StringBuilder();
@@ -101,7 +129,6 @@ class MutantTest
             try
             {
                 final Path source = MutantLoader.sourceOf(mutant);
-                mutant.applyTo(Files.readString(source));
                 if (changed.contains(source) || catalogues.indexOf(source.getFileName().toString()
                     .replace(".java", "\"")) >= 0)
                 {
@@ -114,7 +141,6 @@ class MutantTest
             }
         }
         assertEquals("", String.join("\n", misfits));
-        assertTrue(MutantCatalogue.all().size() >= 30);
     }
 
     /** Without git or the history, all sources count as changed. */

@@ -13,6 +13,7 @@ class ProceduresTest
     private static final int MAX_SEEDS = 300;
 
     @Tag("long")
+    @Tag("slow")
     @Test
     void shouldCombineEachPairOfFeatures()
     {

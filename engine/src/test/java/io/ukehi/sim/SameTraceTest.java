@@ -24,6 +24,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
  * cannot be found by itself.
  */
 @Tag("compute")
+@Tag("slow")
 class SameTraceTest
 {
     private static final long BASE = Long.getLong("ukehi.sim.seed", 1);

@@ -139,6 +139,7 @@ class SimApplicationTest
     }
 
     @Tag("long")
+    @Tag("slow")
     @Test
     void shouldPassWhenTheStateMachineIsDeterministic()
     {

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("long")
 @Tag("compute")
+@Tag("slow")
 class ViolationReportTest
 {
     private static final long EVENTS = 20_000;

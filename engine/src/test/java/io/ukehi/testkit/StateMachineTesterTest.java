@@ -154,6 +154,7 @@ class StateMachineTesterTest
     }
 
     @Tag("long")
+    @Tag("slow")
     @Test
     void shouldRunLongLogsAndTheBuiltInStore()
     {

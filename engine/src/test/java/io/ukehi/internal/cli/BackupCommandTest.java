@@ -53,7 +53,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /** {@code ukehi backup} and {@code ukehi restore} with running members. */
 @Tag("cluster")
 @Timeout(180)
-@Tag("smoke")
 class BackupCommandTest
 {
     private static final long WAIT_S = 180;
@@ -196,6 +195,7 @@ class BackupCommandTest
     }
 
     @Tag("long")
+    @Tag("smoke")
     @Test
     void shouldRestoreTheStateAtItsIndexWhenTakenUnderWrites() throws Exception
     {

@@ -32,7 +32,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 @Tag("process")
 @Tag("long")
 @Timeout(120)
-@Tag("smoke")
 class ClusterProcessTest
 {
     private static final int SIZE = 3;
@@ -40,6 +39,7 @@ class ClusterProcessTest
     @TempDir
     private Path directory;
 
+    @Tag("smoke")
     @Test
     void shouldLoseNothingWhenTheLeaderIsKilledUnderLoad()
     {

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("process")
 @Tag("long")
 @Timeout(180)
-@Tag("smoke")
 class SnapshotProcessTest
 {
     private static final int FILL_LENGTH = 16 * 1024;
@@ -84,6 +83,7 @@ class SnapshotProcessTest
         }
     }
 
+    @Tag("smoke")
     @Test
     void shouldStartFromASnapshotAndTheLogAfterIt() throws IOException
     {

@@ -51,6 +51,7 @@ class KvModelTest
     }
 
     @Tag("long")
+    @Tag("slow")
     @Test
     void shouldAnswerAsATreeMapWouldWhenTheTreeIsDeepAndShrinksToNothing()
     {

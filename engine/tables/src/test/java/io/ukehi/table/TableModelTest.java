@@ -63,6 +63,7 @@ class TableModelTest
     }
 
     @Tag("long")
+    @Tag("slow")
     @Test
     void shouldDoWhatTreeMapsDoWhileTheArenaMovesBlocks()
     {

@@ -40,6 +40,7 @@ class ConnectivityTest
 
     /** All 4096 graphs of four nodes, each under another leader before, or none. */
     @Tag("long")
+    @Tag("slow")
     @Test
     void shouldBeLedUnderEveryGraphOfFourNodesWhenSomeNodeReachesAQuorum()
     {

@@ -282,6 +282,7 @@ class AlertPolicyTest
 
     /** Power goes at each operation from the start on damage to the end of its repair, and again while it is mended. */
     @Tag("long")
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(ints = {100, SegmentHeader.LENGTH + 500, 8 * 1024 - 40})
     void shouldFindItsWayWhenPowerGoesAtAnyOperation(final int damagedAt)

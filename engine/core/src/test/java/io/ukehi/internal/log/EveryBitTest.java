@@ -180,6 +180,7 @@ class EveryBitTest
         }
     }
 
+    @Tag("slow")
     @Test
     void shouldHoldTheIdentityWhateverBitIsWrong()
     {

@@ -312,6 +312,7 @@ class LogCrashTest
     }
 
     @Tag("long")
+    @Tag("slow")
     @ParameterizedTest
     @MethodSource("storiesOfSyncedLogs")
     void shouldKeepWhatWasDurableWhenRecoveryLosesPowerToo(final Story story, final Durability durability)

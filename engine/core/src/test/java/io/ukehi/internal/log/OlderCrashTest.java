@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * single operation, and again at every operation of the recovery that follows.
  */
 @Tag("compute")
+@Tag("slow")
 class OlderCrashTest
 {
     private static final int SUBSETS = Integer.getInteger("ukehi.crash.subsets", 6);

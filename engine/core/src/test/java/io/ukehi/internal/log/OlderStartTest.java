@@ -204,6 +204,7 @@ class OlderStartTest
     }
 
     @Tag("long")
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(strings = {"v1", "v2", "v1-then-v2"})
     void shouldNeverHoldAGapWhateverIsDamagedAndUnderWhateverPolicy(final String name)

@@ -161,6 +161,7 @@ class TimersTest
     }
 
     @Tag("long")
+    @Tag("slow")
     @Test
     void shouldTakeFiftyBytesForATimerAndAllocateNothingLaterWhenAMillionArePending()
     {

@@ -57,6 +57,7 @@ class OlderLogTest
     }
 
     @Tag("long")
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(strings = {"v1", "v2", "v1-then-v2"})
     void shouldFindEveryFlippedBit(final String name)
