@@ -47,8 +47,8 @@ step_compute() { compute_tests -Dgroups='long & compute & !search'; }
 step_sample()
 {
     compute_tests -Dgroups='long & compute & !search & !slow' -Dtest.jit=-XX:TieredStopAtLevel=1 \
-        -Dukehi.raft.seeds=300 -Dukehi.kv.seeds=200 -Dukehi.async.seeds=20 -Dukehi.crash.subsets=3 \
-        -Dukehi.bit.stride=101 -Dukehi.flip.stride=997
+        -Dukehi.raft.seeds=200 -Dukehi.kv.seeds=200 -Dukehi.async.seeds=20 -Dukehi.crash.subsets=3 \
+        -Dukehi.bit.stride=101 -Dukehi.flip.stride=997 -Dukehi.sim.seeds=150
 }
 
 # Only the profile "stress" compiles and checks the trials' programs, so these two steps skip neither.

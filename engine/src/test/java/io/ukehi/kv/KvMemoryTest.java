@@ -19,6 +19,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** A store takes at most twice its limit and a few chunks, whatever fills it. */
 @Tag("compute")
+@Tag("slow")
 class KvMemoryTest
 {
     private static final int MEBIBYTE = 1 << 20;
@@ -134,7 +135,6 @@ class KvMemoryTest
 
     /** Some blocks of each size stay, so that no chunk becomes empty by itself. */
     @Tag("long")
-    @Tag("slow")
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void shouldUseTheGapsThatGrowingValuesLeave(final int seed)

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * One test runs {@code ukehi.sim.seeds} seeds from {@code ukehi.sim.further.seed} on. The gate has the fixed defaults,
+ * One test runs {@code ukehi.sim.seeds} seeds from {@code ukehi.sim.further.seed} on. The gate has fixed seeds,
  * and {@code .ci/soak} chooses new seeds. The search runs fixed seeds from {@code ukehi.sim.seed} on, until they have
  * reached all faults and rare branches. {@code ukehi.sim.events} sets the events of each seed.
  */

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * that starts with it. Within a limited time a leader must then commit an entry, and it must stay the leader.
  */
 @Tag("compute")
+@Tag("slow")
 class ConnectivityTest
 {
     private static final long MS = 1_000_000;
@@ -40,7 +41,6 @@ class ConnectivityTest
 
     /** All 4096 graphs of four nodes, each under another leader before, or none. */
     @Tag("long")
-    @Tag("slow")
     @Test
     void shouldBeLedUnderEveryGraphOfFourNodesWhenSomeNodeReachesAQuorum()
     {

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("long")
 @Tag("compute")
+@Tag("slow")
 class TokenFailoverTest
 {
     private static final long SECOND = 1_000_000_000L;

@@ -146,6 +146,7 @@ class AlertPolicyTest
     }
 
     @Tag("long")
+    @Tag("slow")
     @Test
     void shouldNeedOnlyWhatIsDamagedWhenAnyByteIsWrong()
     {

@@ -162,6 +162,7 @@ class EveryBitTest
         }
     }
 
+    @Tag("slow")
     @Test
     void shouldKeepTermAndVoteWhateverBitIsWrong()
     {

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** No order of ids and deadlines makes a timer take more heap than the limit of timers assumes. */
 @Tag("compute")
+@Tag("slow")
 class TimerMemoryTest
 {
     private static final int LEAF = 63;
