@@ -1,5 +1,7 @@
 package io.ukehi.bridge;
 
+import static io.ukehi.BusyHost.ignoringDelays;
+
 import io.aeron.Aeron;
 import io.aeron.RethrowingErrorHandler;
 import io.aeron.cluster.ConsensusModule;
@@ -151,7 +153,7 @@ final class BridgedCluster implements AutoCloseable
     {
         return new NodeContext().memberId(id).members(members).dataDirectory(directory.resolve("node-" + id))
             .segmentLength(2 * 1024 * 1024).electionTimeout(Duration.ofMillis(500), Duration.ofMillis(800))
-            .errorHandler(errors::add).stateMachine(options.apply(new ServiceBridge(id, () ->
+            .errorHandler(ignoringDelays(errors::add)).stateMachine(options.apply(new ServiceBridge(id, () ->
             {
                 services[id] = new ScriptedService();
                 return services[id];

@@ -1,5 +1,7 @@
 package io.ukehi.node;
 
+import static io.ukehi.BusyHost.ignoringDelays;
+
 import io.ukehi.Await;
 import io.ukehi.LocalMembers;
 import io.ukehi.client.ClientContext;
@@ -56,16 +58,12 @@ final class GroupsCluster implements AutoCloseable
     {
         return settings.apply(local.context(id, data(id))
             .groups(groupCount)
-            .errorHandler(this::onError));
+            .errorHandler(ignoringDelays(this::onError)));
     }
 
     private synchronized void onError(final Throwable error)
     {
-        // On a busy machine members are a while in starting, and say whom they wait for.
-        if (!String.valueOf(error.getMessage()).contains(" is new and waits for "))
-        {
-            errors.add(error);
-        }
+        errors.add(error);
     }
 
     synchronized List<Throwable> errors()

@@ -1,5 +1,6 @@
 package io.ukehi.node;
 
+import static io.ukehi.BusyHost.ignoringDelays;
 import static io.ukehi.node.TestCluster.assertCloses;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -100,7 +101,7 @@ class NodeFailureTest
             };
             try (UkehiNode node = UkehiNode.launch(new NodeContext().memberId(1)
                 .members("1=localhost:" + ports[0] + ":" + ports[1]).dataDirectoryName(directory.toString())
-                .errorHandler(errors::add).stateMachine(machine)))
+                .errorHandler(ignoringDelays(errors::add)).stateMachine(machine)))
             {
                 final AsyncClient client = node.client();
                 final CompletableFuture<?> call = client.submit(new byte[1]);

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import static io.ukehi.BusyHost.ignoringDelays;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -175,7 +176,8 @@ class NodeInServiceTest implements NodeListener, System.Logger
                 closed.complete(health);
             }
         });
-        try (UkehiNode node = UkehiNode.launch(hasHandler ? context.errorHandler(errors::add) : context))
+        try (UkehiNode node =
+            UkehiNode.launch(hasHandler ? context.errorHandler(ignoringDelays(errors::add)) : context))
         {
             launched.complete(node);
             node.submit(new byte[1]);

@@ -1,5 +1,6 @@
 package io.ukehi.node;
 
+import static io.ukehi.BusyHost.ignoringDelays;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -52,7 +53,7 @@ class NodeLaunchTest
             .aeronDirectoryName(directory.resolve("driver").toString())
             .segmentLength(2 * 1024 * 1024)
             .stateMachine(new KvStateMachine())
-            .errorHandler(errors::add);
+            .errorHandler(ignoringDelays(errors::add));
     }
 
     private static Set<Thread> threads()

@@ -1,6 +1,7 @@
 package io.ukehi.node;
 
 import static io.ukehi.Await.await;
+import static io.ukehi.BusyHost.ignoringDelays;
 import static io.ukehi.Fields.field;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -88,16 +89,12 @@ public final class TestCluster implements AutoCloseable
             .electionTimeoutMinNs(TimeUnit.MILLISECONDS.toNanos(500))
             .electionTimeoutMaxNs(TimeUnit.MILLISECONDS.toNanos(800))
             .stateMachine(new KvStateMachine())
-            .errorHandler(this::onError));
+            .errorHandler(ignoringDelays(this::onError)));
     }
 
     private synchronized void onError(final Throwable error)
     {
-        // On a busy machine members are a while in starting, and say whom they wait for.
-        if (!String.valueOf(error.getMessage()).contains(" is new and waits for "))
-        {
-            errors.add(error);
-        }
+        errors.add(error);
     }
 
     synchronized List<Throwable> errors()

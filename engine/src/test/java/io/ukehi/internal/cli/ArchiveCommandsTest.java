@@ -12,7 +12,6 @@ import io.ukehi.kv.KvReplyDecoder;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.NodeCounters;
-import io.ukehi.node.SlowCommandException;
 import io.ukehi.node.UkehiGroups;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -39,6 +38,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import static io.ukehi.BusyHost.ignoringDelays;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -75,19 +75,11 @@ class ArchiveCommandsTest
             .groups(groupCount)
             .archiveDirectoryName(archive())
             .httpEndpoint("localhost")
-            .errorHandler(this::onError)
+            .errorHandler(ignoringDelays(errors::add))
             .stateMachine(KvStateMachine.oneOf(groupCount))));
     }
 
     /** A busy machine can make any command slow. */
-    private void onError(final Throwable error)
-    {
-        if (!(error instanceof SlowCommandException))
-        {
-            errors.add(error);
-        }
-    }
-
     private int run(final String... args)
     {
         final Tool.Result result = Tool.type("", args);

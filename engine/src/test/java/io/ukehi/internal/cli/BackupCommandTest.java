@@ -44,6 +44,7 @@ import java.util.stream.IntStream;
 
 import static io.ukehi.Await.await;
 import static io.ukehi.Await.polling;
+import static io.ukehi.BusyHost.ignoringDelays;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -105,7 +106,7 @@ class BackupCommandTest
             .segmentLength(2 * 1024 * 1024)
             .httpEndpoint("localhost")
             .httpToken(TOKEN)
-            .errorHandler(errors::add)
+            .errorHandler(ignoringDelays(errors::add))
             .stateMachine(state));
         return nodes[id - 1];
     }

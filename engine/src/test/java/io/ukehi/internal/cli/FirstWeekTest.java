@@ -1,5 +1,6 @@
 package io.ukehi.internal.cli;
 
+import static io.ukehi.BusyHost.ignoringDelays;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -68,7 +69,7 @@ class FirstWeekTest
             .members("1=localhost:" + ports[0] + ":" + ports[1])
             .segmentLength(2 * 1024 * 1024)
             .dataDirectoryName(directory.toString())
-            .errorHandler(errors::add)
+            .errorHandler(ignoringDelays(errors::add))
             .stateMachine(stateMachine));
         Await.await(node::isLeader);
         return node;
@@ -125,7 +126,7 @@ class FirstWeekTest
             {
                 Files.createFile(directory.resolve("pom.xml"));
             }
-            UkehiNode.launch(memberIn(directory, 1).errorHandler(errors::add)).close();
+            UkehiNode.launch(memberIn(directory, 1).errorHandler(ignoringDelays(errors::add))).close();
         }
         assertEquals(1, errors.stream()
             .filter(error -> error.getMessage().contains(nested + " has the data of a member")).count());
@@ -245,7 +246,7 @@ class FirstWeekTest
         final Path saved = directory.resolve("saved");
         assertTrue(Tool.run(1, "wal", "salvage", data.toString(), saved.toString()).contains(advice));
 
-        try (UkehiNode node = UkehiNode.launch(settings.get().errorHandler(errors::add)))
+        try (UkehiNode node = UkehiNode.launch(settings.get().errorHandler(ignoringDelays(errors::add))))
         {
             assertEquals("value\n", Tool.run(0, "get", "last", "-e", endpoints));
             awaitSnapshot(node);

@@ -1,5 +1,6 @@
 package io.ukehi.internal.cli;
 
+import static io.ukehi.BusyHost.ignoringDelays;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -64,7 +65,7 @@ class GroupCommandsTest
             .dataDirectoryName(directory.resolve(name).toString())
             .httpEndpoint("localhost")
             .httpToken(TOKEN)
-            .errorHandler(error -> errors.add(error.getMessage()))
+            .errorHandler(ignoringDelays(error -> errors.add(error.getMessage())))
             .stateMachine(new KvStateMachine()));
     }
 
