@@ -31,6 +31,10 @@ class CommandsPageTest
     /** The launcher runs these two from jars of their own; their options are looked up in the sources. */
     private static final Set<String> OTHERS = Set.of("bench", "simulate");
 
+    /** These two are slow to make, and the manual has hundreds of options to look up in them. */
+    private static final CommandLine COMMANDS = commandLine();
+    private static final String OTHERS_OPTIONS = othersOptions();
+
     private static CommandLine commandLine()
     {
         return RootCommand.commandLine().setExpandAtFiles(false).setCaseInsensitiveEnumValuesAllowed(true);
@@ -91,7 +95,7 @@ class CommandsPageTest
 
     private static void checkOptions(final String[] words, final List<String> wrong)
     {
-        CommandLine command = commandLine();
+        CommandLine command = COMMANDS;
         final boolean isOther = OTHERS.contains(words[0]);
         if (!isOther && !command.getSubcommands().containsKey(words[0]))
         {
@@ -105,7 +109,7 @@ class CommandsPageTest
             {
                 return;
             }
-            final boolean isKnown = isOther ? othersOptions().contains('"' + word + '"') :
+            final boolean isKnown = isOther ? OTHERS_OPTIONS.contains('"' + word + '"') :
                 command.getCommandSpec().optionsMap().containsKey(word);
             if (word.startsWith("-") && !isKnown && !"--help".equals(word))
             {
@@ -123,7 +127,7 @@ class CommandsPageTest
             return files.filter(file -> file.toString().endsWith(".java")).map(Manual::read)
                 .collect(Collectors.joining()) +
                 // "bench load" shares its options with "load".
-                commandLine().getSubcommands().get("load").getCommandSpec().optionsMap().keySet().stream()
+                COMMANDS.getSubcommands().get("load").getCommandSpec().optionsMap().keySet().stream()
                     .collect(Collectors.joining("\"\"", "\"", "\"")) +
                 Manual.read(Repository.ROOT.resolve("engine/src/test/java/io/ukehi/sim/Simulate.java"));
         }
@@ -138,7 +142,7 @@ class CommandsPageTest
     {
         final String row = Manual.section(Manual.page("reference/commands.md"), "Exit codes").lines()
             .filter(line -> line.startsWith("| " + ClusterOptions.EXIT_UNKNOWN + " |")).findFirst().orElseThrow();
-        commandLine().getSubcommands().forEach((name, command) ->
+        COMMANDS.getSubcommands().forEach((name, command) ->
         {
             final String word = "`" + name + "`";
             assertEquals(ClusterOptions.EXIT_UNKNOWN == command.getCommandSpec().exitCodeOnExecutionException(),
