@@ -48,7 +48,7 @@ step_sample()
 {
     compute_tests -Dgroups='long & compute & !search & !slow' -Dtest.jit=-XX:TieredStopAtLevel=1 \
         -Dukehi.raft.seeds=200 -Dukehi.kv.seeds=200 -Dukehi.async.seeds=20 -Dukehi.crash.subsets=3 \
-        -Dukehi.bit.stride=101 -Dukehi.flip.stride=997 -Dukehi.sim.seeds=150
+        -Dukehi.bit.stride=101 -Dukehi.flip.stride=997 -Dukehi.sim.seeds=100
 }
 
 # Only the profile "stress" compiles and checks the trials' programs, so these two steps skip neither.

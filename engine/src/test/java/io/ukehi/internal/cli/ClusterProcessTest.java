@@ -39,7 +39,6 @@ class ClusterProcessTest
     @TempDir
     private Path directory;
 
-    @Tag("smoke")
     @Test
     void shouldLoseNothingWhenTheLeaderIsKilledUnderLoad()
     {

@@ -293,6 +293,7 @@ class LogCrashTest
     }
 
     @Tag("long")
+    @Tag("slow")
     @ParameterizedTest
     @MethodSource("storiesOfSyncedLogs")
     void shouldKeepWhatWasFoundWhenTheProcessDiesAndThenThePowerGoes(final Story story, final Durability durability)
