@@ -12,6 +12,7 @@ import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.aeron.driver.ClientDriver;
 import io.ukehi.internal.aeron.driver.NamedDirectory;
+import io.ukehi.internal.os.ThisProcess;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -179,7 +180,7 @@ final class GatewayParts implements AutoCloseable
         return new BridgeState.Gateway(settings.clusterMemberId(), place + " " + settings.ingressStreamId() + host);
     }
 
-    private static String hostName()
+    static String hostName()
     {
         try
         {
@@ -187,8 +188,9 @@ final class GatewayParts implements AutoCloseable
         }
         catch (final UnknownHostException ex)
         {
-            // The message begins with the name that did not resolve.
-            return String.valueOf(ex.getMessage()).split(":")[0];
+            // The cause's message begins with the name. On JDK 25, the exception's own message differs in each call.
+            return ThisProcess.hostName().orElseGet(
+                () -> String.valueOf(Objects.requireNonNullElse(ex.getCause(), ex).getMessage()).split(":")[0]);
         }
     }
 

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.lang.ref.Reference;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** Tells about the running process. */
 public final class ThisProcess
@@ -17,7 +18,8 @@ public final class ThisProcess
     /** Its id and its host, in at most 64 printable ASCII characters. Asks no name server, which could take long. */
     public static String name()
     {
-        final String name = "process " + ProcessHandle.current().pid() + host().replaceAll("[^ -~]", "?");
+        final String name = "process " + ProcessHandle.current().pid() +
+            hostName().map(host -> " on " + host.replaceAll("[^ -~]", "?")).orElse("");
         return name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH));
     }
 
@@ -51,16 +53,16 @@ public final class ThisProcess
         }
     }
 
-    private static String host()
+    /** The name of its host as the kernel has it, which need not resolve. It is empty except on Linux. */
+    public static Optional<String> hostName()
     {
         try
         {
-            return " on " + Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+            return Optional.of(Files.readString(Path.of("/proc/sys/kernel/hostname")).strip());
         }
         catch (final IOException ignore)
         {
-            // Only Linux has that file.
-            return "";
+            return Optional.empty();
         }
     }
 }
