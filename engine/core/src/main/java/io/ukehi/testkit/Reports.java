@@ -1,5 +1,6 @@
 package io.ukehi.testkit;
 
+import io.ukehi.internal.assertion.RefusalCause;
 import io.ukehi.internal.assertion.SuspectedMistake;
 import io.ukehi.statemachine.VersionNotInForceException;
 import java.util.ArrayList;
@@ -29,8 +30,9 @@ final class Reports
         add(news);
     }
 
-    void add(final List<Throwable> news)
+    void add(final List<Throwable> reports)
     {
+        final List<Throwable> news = reports.stream().filter(report -> !(report instanceof RefusalCause)).toList();
         all.addAll(news);
         final List<Throwable> failing = news.stream().filter(this::fails).toList();
         if (!failing.isEmpty())

@@ -1,23 +1,30 @@
 package io.ukehi.typed;
 
+import io.ukehi.internal.assertion.RefusalCause;
 import io.ukehi.records.Codec;
 import io.ukehi.statemachine.VersionNotInForceException;
 import java.util.HashSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.ObjIntConsumer;
 
 /**
  * Where a machine writes: the keys or the values of a table, a type of messages, or replies. It reports each kind of
  * write that comes before its version once. It must not refuse such a write, because old members apply the command.
+ * It also reports why a value has no encoding, because the reply to the caller cannot name the component.
  */
 final class Place implements ObjIntConsumer<String>
 {
+    /** A client's input can cause refusals, and their messages may differ in a length or in an element's position. */
+    private static final int MAX_REPORTED_CAUSES = 10;
+
     /** It goes into replies, so it must never change. */
     final String inReplies;
 
     private final String name;
     private final Encoder encoder;
     private final Set<String> reportedComponents = new HashSet<>();
+    private final Set<String> reportedCauses = new HashSet<>();
     private boolean isDropReported;
     private boolean isRefusalReported;
 
@@ -62,12 +69,27 @@ final class Place implements ObjIntConsumer<String>
 
     <T> void onNotEncodable(final Codec<T> codec, final T value, final RuntimeException cause)
     {
-        if (!isRefusalReported && encoder.version < codec.highestVersion() && isEncodableLater(codec, value))
+        if (encoder.version >= codec.highestVersion() || !isEncodableLater(codec, value))
+        {
+            onNeverEncodable(cause);
+        }
+        else if (!isRefusalReported)
         {
             isRefusalReported = true;
             encoder.services.report(new VersionNotInForceException(name + " was refused at the state machine version " +
                 encoder.version + ": " + cause.getMessage() + ". Ask versionInForce(), and do what the earlier build " +
                 "did while it is lower", true));
+        }
+    }
+
+    /** A value has no encoding at any version. The stack trace of the report shows the line that has written it. */
+    void onNeverEncodable(final RuntimeException cause)
+    {
+        final String text = Objects.requireNonNullElseGet(cause.getMessage(), cause::toString);
+        if (reportedCauses.size() < MAX_REPORTED_CAUSES && reportedCauses.add(text))
+        {
+            encoder.services.report(new RefusalCause(name + " has no encoding, so it was refused: " + text +
+                ". Check the value before you write it, and use Optional in place of null", cause));
         }
     }
 
