@@ -23,6 +23,7 @@ import io.ukehi.internal.replica.SnapshotPolicy;
 import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.internal.statemachine.EntryHeader;
+import io.ukehi.internal.statemachine.MisreadStateException;
 import io.ukehi.internal.statemachine.SkippedCall;
 import io.ukehi.internal.transport.DropCounters;
 import io.ukehi.internal.transport.PeerAdapter;
@@ -133,7 +134,15 @@ abstract class ThreeMembers
             {
                 replica.archive(archive, Long.MAX_VALUE);
             }
-            replica.start();
+            try
+            {
+                replica.start();
+            }
+            catch (final MisreadStateException ex)
+            {
+                failure = ex;
+                stop();
+            }
         }
 
         void stop()
@@ -187,7 +196,7 @@ abstract class ThreeMembers
                 log.flusher().doWork();
                 store.worker().doWork();
             }
-            catch (final DifferentStateException | StateMachineException ex)
+            catch (final DifferentStateException | StateMachineException | MisreadStateException ex)
             {
                 failure = ex;
                 stop();

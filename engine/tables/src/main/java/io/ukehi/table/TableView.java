@@ -5,9 +5,16 @@ import io.ukehi.internal.os.DirectBuffers;
 import java.util.function.BiConsumer;
 import org.agrona.DirectBuffer;
 
-/** Shows the tables of a machine to a replay. */
+/** Shows the tables of a machine to a replay, and to its schema. */
 record TableView(Tables tables) implements StateView
 {
+    @Override
+    public boolean hasRows(final int table)
+    {
+        final Rows rows = tables.find(table);
+        return null != rows && rows.tree.size() > 0;
+    }
+
     @Override
     public boolean visit(final int table, final BiConsumer<byte[], byte[]> visitor)
     {

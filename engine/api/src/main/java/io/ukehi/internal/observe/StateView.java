@@ -1,6 +1,7 @@
 package io.ukehi.internal.observe;
 
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /** Shows a state machine's rows, and decodes its bytes. What it cannot decode, it returns as it is. */
@@ -20,6 +21,15 @@ public interface StateView
     interface Decorated
     {
         void decorate(UnaryOperator<StateView> decorator);
+
+        /** At its start, the machine offers the schema that this function makes for a view of its rows. */
+        void describeBy(Function<StateView, StateSchema> schemas);
+    }
+
+    /** Whether the table exists and is not empty. It allocates nothing. */
+    default boolean hasRows(final int table)
+    {
+        return false;
     }
 
     /** Visits the key and the value of each row in the order of the keys. Returns false if there is no such table. */

@@ -3,6 +3,7 @@ package io.ukehi.internal.replica;
 import io.ukehi.internal.statemachine.CommandApplier;
 import io.ukehi.log.StorageException;
 import io.ukehi.statemachine.SnapshotTask;
+import java.nio.charset.StandardCharsets;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -15,8 +16,6 @@ final class FrozenState
     /** Length of the pieces in which the table of sessions is written. */
     private static final int PIECE_LENGTH = 16 * 1024;
 
-    private static final UnsafeBuffer NOTHING = new UnsafeBuffer(new byte[0]);
-
     private final CommandApplier applier;
     private final RecordWriter writer;
     private final SnapshotTask task;
@@ -28,6 +27,7 @@ final class FrozenState
     private final SnapshotTask pushes;
     /** Null if there are none. */
     private final SnapshotTask keys;
+    private final UnsafeBuffer description;
     private int sessionsWritten;
     private boolean isTaskOpen = true;
     private boolean hasFailed;
@@ -57,6 +57,7 @@ final class FrozenState
         this.timers = applier.timers().freeze();
         this.pushes = applier.pushes().freeze();
         this.keys = applier.keys().freeze();
+        this.description = new UnsafeBuffer(applier.schema().forSnapshot().getBytes(StandardCharsets.UTF_8));
         writer.kind(kind);
         applier.frozen(true);
     }
@@ -104,7 +105,7 @@ final class FrozenState
             case RecordWriter.TIMERS -> timers.doWork(writer);
             case RecordWriter.PUSHES -> pushes.doWork(writer);
             case RecordWriter.KEYS -> keys.doWork(writer);
-            default -> writer.write(NOTHING, 0, 0);
+            default -> writer.write(description, 0, description.capacity());
         };
     }
 

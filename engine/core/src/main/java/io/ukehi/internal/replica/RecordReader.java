@@ -27,7 +27,8 @@ final class RecordReader
     private final ExpandableArrayBuffer staged = new ExpandableArrayBuffer();
     private int stagedLength;
     private int chunk;
-    private boolean isEnded;
+    /** The content of the last record; null until that is read. */
+    private String description;
 
     RecordReader(final SnapshotChunks input, final Sink sink)
     {
@@ -44,7 +45,13 @@ final class RecordReader
     /** Whether the last record was read. */
     boolean isEnded()
     {
-        return isEnded;
+        return null != description;
+    }
+
+    /** The description of the state's records that the last record has. It is empty if the snapshot has none. */
+    String description()
+    {
+        return description;
     }
 
     /**
@@ -62,7 +69,7 @@ final class RecordReader
         }
         final int begin = chunk;
         int left = maxBytes;
-        while (!isEnded && left > 0 && input.isReady(chunk))
+        while (!isEnded() && left > 0 && input.isReady(chunk))
         {
             final DirectBuffer buffer = input.buffer(chunk);
             final int offset = input.offset(chunk);
@@ -71,7 +78,7 @@ final class RecordReader
             input.position(chunk);
             left -= manifest.chunkLength();
         }
-        if (!isEnded && chunk == manifest.chunkCount())
+        if (!isEnded() && chunk == manifest.chunkCount())
         {
             throw damage("it has no end");
         }
@@ -82,7 +89,7 @@ final class RecordReader
     {
         final int end = offset + length;
         int at = offset;
-        while (at < end && !isEnded)
+        while (at < end && !isEnded())
         {
             if (0 == stagedLength && end - at >= RecordWriter.HEADER_LENGTH &&
                 end - at - RecordWriter.HEADER_LENGTH >= recordLength(buffer, at))
@@ -96,7 +103,7 @@ final class RecordReader
                 at += stage(buffer, at, end - at);
             }
         }
-        if (isEnded && (at < end || chunk + 1 != input.manifest().chunkCount()))
+        if (isEnded() && (at < end || chunk + 1 != input.manifest().chunkCount()))
         {
             throw damage("something follows its end");
         }
@@ -134,7 +141,7 @@ final class RecordReader
         final int kind = buffer.getInt(offset + Integer.BYTES, LITTLE_ENDIAN);
         if (RecordWriter.END == kind)
         {
-            isEnded = true;
+            description = buffer.getStringWithoutLengthUtf8(offset + RecordWriter.HEADER_LENGTH, length);
         }
         else
         {

@@ -184,6 +184,7 @@ public final class Replica
         Invariant.check(null != newest || log.firstIndex() <= 1,
             "the log goes on where the state ends", 0, log.firstIndex());
         applier.start();
+        snapshots.schemas.start();
         checks.start();
         if (null != newest)
         {

@@ -63,6 +63,7 @@ final class ReplicaSnapshots
     private final SnapshotTurns turns;
     private final SnapshotRates rates;
     final Retention retention;
+    final SchemaKeeper schemas;
     private final CatchUp catchUp;
     /** Whether nobody has set the number of entries between two snapshots. */
     boolean isPolicyDefault;
@@ -122,6 +123,7 @@ final class ReplicaSnapshots
         this.rates = new SnapshotRates(policy, log);
         this.retention = new Retention(policy, store, log, catchUp);
         this.catchUp = catchUp;
+        this.schemas = new SchemaKeeper(applier, checks, catchUp, store.newSchemaFile());
         this.exchange = new SnapshotExchange(store, log, this, retention);
     }
 
@@ -186,6 +188,7 @@ final class ReplicaSnapshots
             return chunks;
         }
         final SnapshotManifest loaded = load.complete();
+        schemas.onLoaded(load);
         measureState();
         schedule.onBegun(applier.appliedBytes(), nowNs);
         checks.onLoaded(loaded.index(), 0 != loaded.stateDigest());
@@ -238,6 +241,7 @@ final class ReplicaSnapshots
     {
         exchange.onCommitted(raft.commitIndex());
         observe(raft, nowNs);
+        schemas.doWork();
         if (collect(raft, nowNs))
         {
             return 1;
@@ -268,7 +272,7 @@ final class ReplicaSnapshots
             provenFromIndex = applier.appliedIndex();
         }
         // The operator waits for this snapshot, also if the disk was full at the first attempt.
-        schedule.isOwed = newestIndex() < provenFromIndex;
+        schedule.isOwed = newestIndex() < provenFromIndex || schemas.wantsSnapshot(newestIndex());
     }
 
     boolean isOnlyOnRequest()

@@ -98,6 +98,12 @@ final class StateLoad
         return reader.isEnded();
     }
 
+    /** As {@link RecordReader#description()}. */
+    String description()
+    {
+        return reader.description();
+    }
+
     private void onRecord(final int kind, final DirectBuffer buffer, final int offset, final int length)
     {
         recordsInSlice++;
@@ -149,6 +155,7 @@ final class StateLoad
         {
             throw applier.failure("SnapshotLoader.onEnd", thrown);
         }
+        applier.schema().check(description(), "the snapshot at index " + loaded.index());
         pushes.onEnd();
         loadSessions();
         applier.appliedLimits().applyLimits(agreed);

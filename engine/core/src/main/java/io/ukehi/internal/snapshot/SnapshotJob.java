@@ -13,6 +13,12 @@ interface SnapshotJob
     /** Whether the job has ended. Helper thread. */
     boolean isDone();
 
+    /** Whether the helper takes a last step of the job when the member stops, instead of giving it up. */
+    default boolean isNeededAtClose()
+    {
+        return false;
+    }
+
     /** Closes files without writing anything. Helper thread, or any other thread after the helper has ended. */
     default void release()
     {

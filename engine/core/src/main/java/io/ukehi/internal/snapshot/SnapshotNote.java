@@ -59,8 +59,8 @@ final class SnapshotNote implements SnapshotJob
         }
     }
 
-    @Override
-    public int doWork()
+    /** Creates a file with the layout of a note. */
+    static void write(final Storage storage, final String name, final byte[] bytes, final boolean isFsynced)
     {
         final int length = BitUtil.align(HEADER_LENGTH + bytes.length, Long.BYTES);
         try (StorageFile file = storage.create(name, length, Storage.Mapping.PRIVATE))
@@ -72,6 +72,19 @@ final class SnapshotNote implements SnapshotJob
             buffer.putInt(
                 Integer.BYTES, new Crc32c().update(buffer, HEADER_LENGTH, bytes.length).value(), LITTLE_ENDIAN);
             file.write(0, content, 0, length);
+            if (isFsynced)
+            {
+                file.fsync();
+            }
+        }
+    }
+
+    @Override
+    public int doWork()
+    {
+        try
+        {
+            write(storage, name, bytes, false);
         }
         catch (final StorageFullException ex)
         {

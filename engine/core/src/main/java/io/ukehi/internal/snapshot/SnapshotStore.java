@@ -401,6 +401,12 @@ public final class SnapshotStore
         return SnapshotNote.read(storage, noteOf(manifest));
     }
 
+    /** Creates the access to the file that describes the state's records. It belongs to no snapshot. */
+    public SchemaFile newSchemaFile()
+    {
+        return new SchemaFile(storage, worker);
+    }
+
     private static String noteOf(final SnapshotManifest manifest)
     {
         return SnapshotFiles.stem(manifest) + SnapshotFiles.NOTE;

@@ -99,8 +99,21 @@ public final class SnapshotWorker implements Agent
     public void onClose()
     {
         handedOver.drainTo(jobs, CAPACITY);
-        jobs.forEach(SnapshotJob::release);
-        jobs.clear();
+        try
+        {
+            for (final SnapshotJob job : jobs)
+            {
+                if (null == failure && job.isNeededAtClose())
+                {
+                    job.doWork();
+                }
+            }
+        }
+        finally
+        {
+            jobs.forEach(SnapshotJob::release);
+            jobs.clear();
+        }
     }
 
     @Override

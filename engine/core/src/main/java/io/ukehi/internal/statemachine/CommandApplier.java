@@ -80,6 +80,7 @@ public final class CommandApplier
     private long commandToken = 0;
     private long appliedBytes = 0;
     private final AppliedLimits appliedLimits;
+    private final MachineSchema schema;
     private boolean started = false;
     private boolean isWaitingForRepair;
     private boolean isFrozen;
@@ -111,6 +112,7 @@ public final class CommandApplier
             stateMachine, cursor, new EngineServices(cursor, sessions, pushes, timers, listener), maxReplyLength);
         this.isAppliedDuringSnapshot = stateMachine::isAppliedDuringSnapshot;
         this.appliedLimits = new AppliedLimits(state, timers, sessions.memory(), keys);
+        this.schema = new MachineSchema(state);
         this.lookahead = new EntryLookahead(cursor, log.newCursor(), keys, state.services);
         this.sessionApplier = new SessionApplier(
             sessions, pushes, keys, new KeyApplier(keys, cursor, lookahead, state), cursor, state, listener);
@@ -130,7 +132,13 @@ public final class CommandApplier
     {
         Invariant.check(!started, "an applier is started once");
         started = true;
-        state.start();
+        schema.start();
+    }
+
+    /** The records of the state machine, after {@link #start()}. */
+    public MachineSchema schema()
+    {
+        return schema;
     }
 
     /** Makes the state machine freeze its state: see {@link StateMachine#onTakeSnapshot()}. */

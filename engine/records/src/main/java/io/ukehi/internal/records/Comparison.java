@@ -15,6 +15,9 @@ import java.util.stream.IntStream;
  * <p>
  * It walks both from their roots by positions and tags, as the bytes do. Names only tell a renaming from a move: a name
  * has moved if the other description has it in another place.
+ * <p>
+ * A conflict is a <b>misreading</b> if old bytes could silently decode to other values, or an old key could no longer
+ * be found. After any other conflict, old bytes either keep their values or fail to decode.
  */
 public final class Comparison
 {
@@ -27,18 +30,20 @@ public final class Comparison
 
     private final Description stored;
     private final Description current;
+    private final boolean isForMisreadings;
     private final Set<Visit> visited = new HashSet<>();
     private final Set<String> conflicts = new LinkedHashSet<>();
 
-    private Comparison(final Description stored, final Description current)
+    private Comparison(final Description stored, final Description current, final boolean isForMisreadings)
     {
         this.stored = stored;
         this.current = current;
+        this.isForMisreadings = isForMisreadings;
     }
 
     public static List<String> conflicts(final Description stored, final Description current)
     {
-        final Comparison comparison = new Comparison(stored, current);
+        final Comparison comparison = new Comparison(stored, current, false);
         if (current.version < stored.version)
         {
             comparison.conflicts.add("The version fell from " + stored.version + " to " + current.version +
@@ -48,6 +53,40 @@ public final class Comparison
         current.roots.forEach(comparison::compareRootVersion);
         comparison.compareMessages();
         return List.copyOf(comparison.conflicts);
+    }
+
+    /** The conflicts in the types of one codec. There are none unless both descriptions have it as a derived one. */
+    public static List<String> conflicts(final Description stored, final Description current, final String root)
+    {
+        return new Comparison(stored, current, false).ofRoot(root);
+    }
+
+    /** The misreadings among the {@linkplain #conflicts(Description, Description, String) conflicts of one codec}. */
+    public static List<String> misreadings(final Description stored, final Description current, final String root)
+    {
+        return new Comparison(stored, current, true).ofRoot(root);
+    }
+
+    private List<String> ofRoot(final String name)
+    {
+        if (isDerived(stored.roots.get(name)) && isDerived(current.roots.get(name)))
+        {
+            compareRoot(name, stored.roots.get(name));
+        }
+        return List.copyOf(conflicts);
+    }
+
+    private static boolean isDerived(final Root root)
+    {
+        return null != root && !Description.CUSTOM.equals(root.type());
+    }
+
+    private void add(final boolean isMisreading, final String conflict)
+    {
+        if (isMisreading || !isForMisreadings)
+        {
+            conflicts.add(conflict);
+        }
     }
 
     private void compareRoot(final String name, final Root before)
@@ -154,6 +193,9 @@ public final class Comparison
     {
         final List<String> oldNames = before.stream().map(Entry::label).toList();
         final List<String> names = now.stream().map(Entry::label).toList();
+        // Beside other names, a change at the end may be one in the middle that has shifted the renamed components.
+        final int common = Math.min(before.size(), now.size());
+        final boolean mayBeShifted = !oldNames.subList(0, common).equals(names.subList(0, common));
         for (int i = 0; i < before.size(); i++)
         {
             final Entry old = before.get(i);
@@ -166,7 +208,7 @@ public final class Comparison
             }
             else if (position < 0 && (i >= now.size() || oldNames.contains(names.get(i))))
             {
-                conflicts.add(subject + " was removed. Keep it, even if nothing uses it");
+                add(visit.isKey || mayBeShifted, subject + " was removed. Keep it, even if nothing uses it");
                 continue;
             }
             final Entry entry = now.get(position < 0 ? i : position);
@@ -190,7 +232,7 @@ public final class Comparison
             }
             else
             {
-                checkAddition(subject, added);
+                checkAddition(subject, added, mayBeShifted);
             }
         }
     }
@@ -209,7 +251,7 @@ public final class Comparison
             }
             else if (null == entry)
             {
-                conflicts.add(subject + ", " + old.text() + ", was removed. Keep it, because old bytes may have it");
+                add(false, subject + ", " + old.text() + ", was removed. Keep it, because old bytes may have it");
             }
             else if (isReused(visit, before, old, entry))
             {
@@ -226,7 +268,8 @@ public final class Comparison
             if (null == find(before.entries(), Entry::label, added.label()) &&
                 null == find(before.entries(), Entry::text, added.text()))
             {
-                checkAddition("The tag " + added.label() + " of " + visit.now + ", " + added.text() + ",", added);
+                final String subject = "The tag " + added.label() + " of " + visit.now + ", " + added.text() + ",";
+                checkAddition(subject, added, false);
             }
         }
     }
@@ -247,16 +290,16 @@ public final class Comparison
     {
         if (old.since() != now.since())
         {
-            conflicts.add(subject + " came with version " + old.since() + ", but now claims " + now.since() + ". " +
+            add(false, subject + " came with version " + old.since() + ", but now claims " + now.since() + ". " +
                 (0 == old.since() ? "Remove its @Since" : "Keep @Since(" + old.since() + ")"));
         }
     }
 
-    private void checkAddition(final String subject, final Entry added)
+    private void checkAddition(final String subject, final Entry added, final boolean isMisreading)
     {
         if (added.since() <= stored.version)
         {
-            conflicts.add(subject + " is new, but members of version " + stored.version + " do not know it. " +
+            add(isMisreading, subject + " is new, but members of version " + stored.version + " do not know it. " +
                 "Give it @Since(" + Math.max(stored.version + 1, current.version) + ")");
         }
     }

@@ -1,7 +1,9 @@
 package io.ukehi.internal.records;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -153,10 +155,52 @@ public final class Description
             "the stored description is damaged: " + cause + ". Restore it from version control");
     }
 
+    /** Returns what some of the codecs can write at a version: it has no later addition, and no type of those. */
+    public Description limitedTo(final Collection<String> rootNames, final int versionInForce)
+    {
+        final Description limited = new Description(versionInForce);
+        final ArrayDeque<String> words = new ArrayDeque<>();
+        for (final String name : rootNames)
+        {
+            limited.roots.put(name, roots.get(name));
+            words.addAll(words(roots.get(name).type));
+        }
+        for (String word = words.poll(); null != word; word = words.poll())
+        {
+            final Declaration whole = declarations.get(word);
+            if (null != whole && !limited.declarations.containsKey(word))
+            {
+                limited.declarations.put(word, limitedTo(whole, versionInForce, words));
+            }
+        }
+        return limited;
+    }
+
+    private static Declaration limitedTo(final Declaration whole, final int version, final Collection<String> usedWords)
+    {
+        final List<Entry> entries = new ArrayList<>();
+        for (final Entry entry : whole.entries)
+        {
+            if (entry.since <= version)
+            {
+                entries.add(entry);
+                usedWords.addAll(ENUM.equals(whole.kind) ? List.of() : words(entry.text));
+            }
+        }
+        return new Declaration(whole.kind, entries);
+    }
+
+    /** The content of a user's file. */
     @Override
     public String toString()
     {
-        final StringBuilder text = new StringBuilder(HEADER).append("\nversion ").append(version).append("\n\n");
+        return HEADER + "\n" + toText();
+    }
+
+    /** The text without the comment that a user's file begins with. */
+    public String toText()
+    {
+        final StringBuilder text = new StringBuilder("version ").append(version).append("\n\n");
         roots.forEach((name, root) -> text.append(root.isKey ? "key " : "value ").append(name).append(": ")
             .append(root.type).append(sinceText(root.since)).append('\n'));
         declarations.forEach((name, declaration) ->

@@ -4,6 +4,7 @@ import io.ukehi.internal.cli.common.MissingClass;
 import io.ukehi.internal.events.EventLine;
 import io.ukehi.internal.os.OwnDirectory;
 import io.ukehi.internal.raft.DifferentStateException;
+import io.ukehi.internal.statemachine.MisreadStateException;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.statemachine.StateMachine;
 import io.ukehi.statemachine.StateMachineException;
@@ -83,7 +84,8 @@ final class UserMachine implements AutoCloseable
     boolean explain(final RuntimeException ex)
     {
         final boolean isOfMachine = ex instanceof DifferentStateException || ex instanceof StateMachineException ||
-            ex instanceof UnknownRulesException || ex instanceof UnknownEntryTypeException;
+            ex instanceof UnknownRulesException || ex instanceof UnknownEntryTypeException ||
+            ex instanceof MisreadStateException;
         if (isOfMachine && null != ex.getCause() && isGiven())
         {
             // The state machine's message may quote a client's text.

@@ -1,0 +1,79 @@
+package io.ukehi.internal.statemachine;
+
+import io.ukehi.internal.observe.SchemaOffer;
+import io.ukehi.internal.observe.StateSchema;
+import java.util.List;
+
+/** The {@link StateSchema} of a state machine, if it has one. Duty-cycle thread. */
+public final class MachineSchema
+{
+    private final AppliedState state;
+    /** Null if the machine has none. */
+    private StateSchema schema;
+
+    MachineSchema(final AppliedState state)
+    {
+        this.state = state;
+    }
+
+    /** Starts the state machine, which offers its schema meanwhile. */
+    void start()
+    {
+        schema = SchemaOffer.takeFrom(state::start);
+    }
+
+    public boolean exists()
+    {
+        return null != schema;
+    }
+
+    /** As {@link StateSchema#describe()}. The schema must exist. */
+    public String describe()
+    {
+        return schema.describe();
+    }
+
+    /**
+     * Describes the present rows. The text is empty if a wrapper hides the machine's digest: members then compare the
+     * bytes of their snapshots, which must not depend on the names in a build.
+     */
+    public String forSnapshot()
+    {
+        if (null == schema)
+        {
+            return StateSchema.EMPTY;
+        }
+        schema.forgetEmptyTables();
+        return 0 == state.get("stateDigest", state.stateMachine::stateDigest) ? StateSchema.EMPTY : schema.describe();
+    }
+
+    /**
+     * Compares this build with a stored description.
+     *
+     * @param source names the place of the description, for the message.
+     * @throws MisreadStateException if the build would misread the state.
+     */
+    public void check(final String stored, final String source)
+    {
+        if (null == schema || stored.isEmpty())
+        {
+            return;
+        }
+        final List<String> misreadings;
+        try
+        {
+            misreadings = schema.misreadingsOf(stored);
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            // A checksum has shown that the text is whole, so a later release has written it.
+            state.services.report(new IllegalStateException("this release cannot read the description of the " +
+                "records in " + source + ", and does not compare this build with it. Upgrade this member", ex));
+            return;
+        }
+        if (!misreadings.isEmpty())
+        {
+            throw new MisreadStateException(source, misreadings);
+        }
+    }
+}
