@@ -54,15 +54,15 @@ final class Accounts<C, K, V> extends TypedMachine<C, Long, Long>
     {
     }
 
-    record Id(int number)
+    record Id(int number, int branch)
     {
     }
 
-    record WideId(long number)
+    record WideId(long number, int branch)
     {
     }
 
-    record LongerId(int number, int branch)
+    record LongerId(int number, int branch, int desk)
     {
     }
 
@@ -75,6 +75,14 @@ final class Accounts<C, K, V> extends TypedMachine<C, Long, Long>
     }
 
     record Extended(Status status, long balance, long paid, @Since(1) String note)
+    {
+    }
+
+    record Narrower(Status status, int balance, short paid)
+    {
+    }
+
+    record ReusedName(Status status, long amount, long paid, @Since(1) long balance)
     {
     }
 
@@ -124,10 +132,13 @@ final class Accounts<C, K, V> extends TypedMachine<C, Long, Long>
         FIRST(() -> withRow(new Account(Status.OPEN, 500, 70), Account::balance)),
         RENAMED(() -> withRow(new Renamed(Status.OPEN, 500, 70), Renamed::amount)),
         EXTENDED(() -> withRow(new Extended(Status.OPEN, 500, 70, ""), Extended::balance)),
+        NARROWER(() -> withRow(new Narrower(Status.OPEN, 500, (short)70), row -> (long)row.balance)),
+        REUSED_NAME(() -> withRow(new ReusedName(Status.OPEN, 500, 70, 0), ReusedName::amount)),
+        KEY_OF_THE_COMMANDS_TYPE(() -> first(Open.class, Open::number, Open.class, n -> new Open(n, 0), Long.class)),
         UNMARKED(() -> withRow(new Unmarked(Status.OPEN, 500, 70, ""), Unmarked::balance)),
         WITHOUT_UNUSED_TAG(() -> withRow(new WithoutUnusedTag(OnlyOpen.OPEN, 500, 70), WithoutUnusedTag::balance)),
-        OTHER_EMPTY_TABLE(() -> first(Open.class, Open::number, Id.class, Id::new, String.class)),
-        WITHOUT_EMPTY_TABLE(() -> first(Open.class, Open::number, Id.class, Id::new, null));
+        OTHER_EMPTY_TABLE(() -> first(Open.class, Open::number, Id.class, Accounts::id, String.class)),
+        WITHOUT_EMPTY_TABLE(() -> first(Open.class, Open::number, Id.class, Accounts::id, null));
 
         final Supplier<Accounts<?, ?, ?>> build;
 
@@ -151,11 +162,11 @@ final class Accounts<C, K, V> extends TypedMachine<C, Long, Long>
         RETAGGED("values of table 1", "OPEN of SwappedStatus had the tag 1",
             () -> withRow(new Retagged(SwappedStatus.OPEN, 500, 70), Retagged::balance)),
         WIDER_KEY("keys of table 1", "WideId.number was int and is now long",
-            () -> first(Open.class, Open::number, WideId.class, WideId::new, Long.class)),
-        LONGER_KEY("keys of table 1", "LongerId.branch is new",
-            () -> first(Open.class, Open::number, LongerId.class, number -> new LongerId(number, 0), Long.class)),
+            () -> first(Open.class, Open::number, WideId.class, number -> new WideId(number, 0), Long.class)),
+        LONGER_KEY("keys of table 1", "LongerId.desk is new",
+            () -> first(Open.class, Open::number, LongerId.class, number -> new LongerId(number, 0, 0), Long.class)),
         SWAPPED_COMMAND("commands", "SwappedOpen.number moved",
-            () -> first(SwappedOpen.class, SwappedOpen::number, Id.class, Id::new, Long.class)),
+            () -> first(SwappedOpen.class, SwappedOpen::number, Id.class, Accounts::id, Long.class)),
         SHORTER("row of table 1", "Shorter.paid was removed",
             () -> withRow(new Shorter(Status.OPEN, 500), Shorter::balance)),
         WITHOUT_DEFAULT("row of table 1", "WithoutDefault.opened is new",
@@ -199,9 +210,14 @@ final class Accounts<C, K, V> extends TypedMachine<C, Long, Long>
         }
     }
 
-    private static <V> Accounts<Open, Id, V> withRow(final V newRow, final Function<V, Long> balanceOf)
+    private static Id id(final int number)
     {
-        return new Accounts<>(Open.class, Open::number, Id.class, Id::new, newRow, balanceOf, Long.class);
+        return new Id(number, 0);
+    }
+
+    static <V> Accounts<Open, Id, V> withRow(final V newRow, final Function<V, Long> balanceOf)
+    {
+        return new Accounts<>(Open.class, Open::number, Id.class, Accounts::id, newRow, balanceOf, Long.class);
     }
 
     private static <C, K> Accounts<C, K, Account> first(

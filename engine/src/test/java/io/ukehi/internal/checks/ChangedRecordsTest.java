@@ -16,6 +16,7 @@ import io.ukehi.statemachine.StateMachine;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A build meets a state that another build has stored: in its own directory, or in a snapshot from the leader. */
 class ChangedRecordsTest extends ThreeMembers
@@ -124,6 +125,49 @@ class ChangedRecordsTest extends ThreeMembers
         one.loseDisk();
         assertReads(one, Allowed.FIRST);
         assertReads(two, Allowed.FIRST);
+    }
+
+    /** The rows of the faulty build have the right bytes, so no check can tell that its description is wrong. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldLetTheOperatorOverruleAWrongDescriptionUntilTheNextSnapshot(final boolean hasSnapshot)
+    {
+        begin(Allowed.FIRST.build.get(), Allowed.FIRST.build.get(),
+            Accounts.withRow(new Accounts.Swapped(Accounts.Status.OPEN, 500, 70), Accounts.Swapped::balance));
+        send(Accounts.command(ACCOUNT));
+        if (hasSnapshot)
+        {
+            takeSnapshots();
+            send(Accounts.command(ACCOUNT));
+        }
+        three.start(Allowed.FIRST.build.get());
+        three.accept = three.failure.getMessage().replaceAll(".*ukehi.check.accept=", "");
+        assertReads(three, Allowed.FIRST);
+
+        assertRefused(three, Forbidden.SWAPPED.build.get(), Forbidden.SWAPPED);
+        three.accept = null;
+        assertReads(three, Allowed.FIRST);
+    }
+
+    @Test
+    void shouldReplaceASnapshotWithoutADescriptionOnlyWhenTheDiskHasRoom()
+    {
+        begin(() -> new Wrapper(Allowed.FIRST.build.get()));
+        send(Accounts.command(ACCOUNT));
+        takeSnapshots();
+        final long index = three.replica.snapshotIndex();
+        all.forEach(Member::stop);
+        three.leaveFree(three.store.newest().contentLength());
+        restartAll(Allowed.FIRST.build::get);
+        assertTrue(two.replica.snapshotIndex() > index);
+        for (int i = 0; i < 30_000; i++)
+        {
+            run(1);
+            assertEquals(-1, three.replica.snapshotTakenBytes());
+        }
+        three.leaveFree(1 << 30);
+        run(3000);
+        assertTrue(three.replica.snapshotIndex() > index);
     }
 
     @Test

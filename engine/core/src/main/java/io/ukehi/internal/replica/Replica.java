@@ -112,6 +112,7 @@ public final class Replica
         this.pending = new PendingProposals(limits.pendingLimit(), limits.pendingLength());
         this.applier = new CommandApplier(log, stateMachine, new AppliedEvents(), limits.maxReplyLength());
         this.applier.keys().seed(config.randomSeed);
+        this.applier.schema().acceptTo(limits.checks().accepted().to());
         this.memberId = config.nodeId;
         config.stateCapacity = stateMachine.stateCapacity();
         config.timerCapacity = limits.timerLimit();
@@ -184,7 +185,7 @@ public final class Replica
         Invariant.check(null != newest || log.firstIndex() <= 1,
             "the log goes on where the state ends", 0, log.firstIndex());
         applier.start();
-        snapshots.schemas.start();
+        snapshots.schemas.start(snapshots.newestIndex());
         checks.start();
         if (null != newest)
         {

@@ -242,6 +242,7 @@ final class ReplicaSnapshots
         exchange.onCommitted(raft.commitIndex());
         observe(raft, nowNs);
         schemas.doWork();
+        schedule.isOutdated = schemas.wantsSnapshot(newestIndex());
         if (collect(raft, nowNs))
         {
             return 1;
@@ -272,7 +273,7 @@ final class ReplicaSnapshots
             provenFromIndex = applier.appliedIndex();
         }
         // The operator waits for this snapshot, also if the disk was full at the first attempt.
-        schedule.isOwed = newestIndex() < provenFromIndex || schemas.wantsSnapshot(newestIndex());
+        schedule.isOwed = newestIndex() < provenFromIndex;
     }
 
     boolean isOnlyOnRequest()

@@ -14,12 +14,14 @@ import io.ukehi.internal.statemachine.CommandApplier;
  *   <li>A {@link SchemaFile} has it for what no snapshot describes: a state that is only in the log, the tables that
  *   got their first rows after the last snapshot, and the snapshots of earlier releases.</li>
  * </ul>
- * Like a snapshot, the file waits until a check has confirmed the state that it describes. Otherwise a faulty build
- * could leave a description that keeps the earlier build from starting. Duty-cycle thread.
+ * Like a snapshot, the file waits until a check has confirmed the state that it describes, if there are checks.
+ * Otherwise any faulty build would leave a description that keeps the earlier build from starting. One whose bytes
+ * happen to be right still can, so the operator may overrule a description. Duty-cycle thread.
  */
 final class SchemaKeeper
 {
     private static final String FILE = "the file " + SnapshotStore.DIRECTORY + "/" + SchemaFile.FILE_NAME;
+    private static final long NONE = -1;
 
     private final CommandApplier applier;
     private final Checks checks;
@@ -30,8 +32,8 @@ final class SchemaKeeper
     private String description;
     private long describedIndex;
     private boolean isKept;
-    /** The index of the loaded snapshot if that has no description; otherwise 0. */
-    private long undescribedIndex;
+    /** The index of a snapshot that lacks the right description, 0 for a state without a snapshot, or NONE. */
+    private long outdatedIndex = NONE;
 
     SchemaKeeper(final CommandApplier applier, final Checks checks, final CatchUp catchUp, final SchemaFile file)
     {
@@ -41,25 +43,35 @@ final class SchemaKeeper
         this.file = file;
     }
 
-    /** The state machine has started, and has not seen a snapshot or an entry yet. */
-    void start()
+    /** The state machine has started, and is about to load the snapshot at an index, or none if that is 0. */
+    void start(final long snapshotIndex)
     {
         if (applier.schema().exists())
         {
             ofFile = file.read();
-            applier.schema().check(ofFile, FILE);
+            checkFile(snapshotIndex);
+        }
+    }
+
+    private void checkFile(final long snapshotIndex)
+    {
+        if (!applier.schema().check(ofFile, FILE, snapshotIndex))
+        {
+            // The operator's setting loses its effect with the next snapshot.
+            outdatedIndex = snapshotIndex;
+            ofFile = StateSchema.EMPTY;
         }
     }
 
     /** A snapshot has replaced the state. Its own description, if it has one, was checked already. */
     void onLoaded(final StateLoad load)
     {
-        final boolean isDescribed = !load.description().isEmpty();
-        if (!isDescribed)
+        final boolean needsDescription = !applier.schema().forSnapshot().isEmpty();
+        if (!load.isDescribed())
         {
-            applier.schema().check(ofFile, FILE);
+            outdatedIndex = needsDescription ? load.manifest().index() : outdatedIndex;
+            checkFile(load.manifest().index());
         }
-        undescribedIndex = isDescribed || applier.schema().forSnapshot().isEmpty() ? 0 : load.manifest().index();
         description = null;
     }
 
@@ -85,9 +97,9 @@ final class SchemaKeeper
         }
     }
 
-    /** Whether the newest snapshot should be replaced, because a member that receives it could not check its build. */
+    /** Whether the newest snapshot should be replaced, so that a member that receives it can check its build. */
     boolean wantsSnapshot(final long newestIndex)
     {
-        return isKept && 0 != undescribedIndex && newestIndex == undescribedIndex;
+        return isKept && newestIndex == outdatedIndex;
     }
 }

@@ -56,6 +56,8 @@ final class SnapshotSchedule
     boolean isRequested;
     /** Whether snapshots are requested until one has become durable. */
     boolean isOwed;
+    /** Whether a snapshot is due without further log, although nobody waits for it. It needs room and its turn. */
+    boolean isOutdated;
     boolean isCountingEntries = true;
     boolean isAtOwnTime;
     boolean isShortOfSpace;
@@ -127,7 +129,7 @@ final class SnapshotSchedule
         }
         hasFailed &= nowNs - failedNs < SnapshotPolicy.MIN_LOG_WAIT_NS << earlierFailures;
         isRequested |= isOwed && !hasFailed;
-        if (isRequested)
+        if (isRequested || isOutdated && !hasFailed && hasAmpleRoom())
         {
             return true;
         }
@@ -136,6 +138,11 @@ final class SnapshotSchedule
             (isAtOwnTime ? isLongEnough(entries, bytes, newest, clusterTimeNs) :
                 isCommon(index, entries, appliedBytes, newest, clusterTimeNs)));
         return (isByLog || isByLengthOrTime(bytes, nowNs)) && entries >= policy.minEntries();
+    }
+
+    private boolean hasAmpleRoom()
+    {
+        return !isShortOfSpace && freeLength / 2 > stateLength && (Long.MAX_VALUE == failedFreeLength || hasNewRoom());
     }
 
     private boolean isByLengthOrTime(final long bytes, final long nowNs)

@@ -36,6 +36,7 @@ final class StateLoad
     private boolean isWaiting;
     private long waitingSinceNs;
     private int waitsAtOneTime;
+    private boolean isDescribed;
 
     StateLoad(final CommandApplier applier, final SnapshotChunks input)
     {
@@ -98,10 +99,10 @@ final class StateLoad
         return reader.isEnded();
     }
 
-    /** As {@link RecordReader#description()}. */
-    String description()
+    /** After {@link #complete()}: whether the snapshot describes its records, and the build agrees with that. */
+    boolean isDescribed()
     {
-        return reader.description();
+        return isDescribed;
     }
 
     private void onRecord(final int kind, final DirectBuffer buffer, final int offset, final int length)
@@ -155,7 +156,8 @@ final class StateLoad
         {
             throw applier.failure("SnapshotLoader.onEnd", thrown);
         }
-        applier.schema().check(description(), "the snapshot at index " + loaded.index());
+        isDescribed = !reader.description().isEmpty() &&
+            applier.schema().check(reader.description(), "the snapshot at index " + loaded.index(), loaded.index());
         pushes.onEnd();
         loadSessions();
         applier.appliedLimits().applyLimits(agreed);

@@ -10,10 +10,20 @@ public final class MachineSchema
     private final AppliedState state;
     /** Null if the machine has none. */
     private StateSchema schema;
+    private long acceptedIndex = -1;
 
     MachineSchema(final AppliedState state)
     {
         this.state = state;
+    }
+
+    /**
+     * Lets this build overrule the descriptions of a state whose snapshot is at most at an index. A description can be
+     * wrong, because a check confirms only bytes, and no check can tell what the records of an earlier release meant.
+     */
+    public void acceptTo(final long index)
+    {
+        acceptedIndex = index;
     }
 
     /** Starts the state machine, which offers its schema meanwhile. */
@@ -50,14 +60,16 @@ public final class MachineSchema
     /**
      * Compares this build with a stored description.
      *
-     * @param source names the place of the description, for the message.
+     * @param source        names the place of the description, for the message.
+     * @param snapshotIndex of the snapshot with which the state begins; 0 if there is none.
+     * @return whether the description stands. If not, the operator has overruled it.
      * @throws MisreadStateException if the build would misread the state.
      */
-    public void check(final String stored, final String source)
+    public boolean check(final String stored, final String source, final long snapshotIndex)
     {
         if (null == schema || stored.isEmpty())
         {
-            return;
+            return true;
         }
         final List<String> misreadings;
         try
@@ -69,11 +81,18 @@ public final class MachineSchema
             // A checksum has shown that the text is whole, so a later release has written it.
             state.services.report(new IllegalStateException("this release cannot read the description of the " +
                 "records in " + source + ", and does not compare this build with it. Upgrade this member", ex));
-            return;
+            return true;
         }
-        if (!misreadings.isEmpty())
+        if (misreadings.isEmpty())
         {
-            throw new MisreadStateException(source, misreadings);
+            return true;
         }
+        if (snapshotIndex > acceptedIndex)
+        {
+            throw new MisreadStateException(source, misreadings, snapshotIndex);
+        }
+        state.services.report(new IllegalStateException(MisreadStateException.describe(source, misreadings) +
+            ". The member goes on, because ukehi.check.accept is set. Remove that after its next snapshot"));
+        return false;
     }
 }

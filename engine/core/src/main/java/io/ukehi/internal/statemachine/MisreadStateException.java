@@ -7,9 +7,16 @@ public final class MisreadStateException extends IllegalStateException
 {
     private static final long serialVersionUID = 1L;
 
-    MisreadStateException(final String source, final List<String> misreadings)
+    MisreadStateException(final String source, final List<String> misreadings, final long snapshotIndex)
     {
-        super("this build would misread the stored state, whose records " + source + " describes. " +
-            String.join(". ", misreadings) + ". No data is lost: start the earlier build, or correct the records");
+        super(describe(source, misreadings) + ". No data is lost: start the earlier build, or correct the records. " +
+            "Only if this build has the records that wrote the state, start the member with ukehi.check.accept=" +
+            snapshotIndex + "-" + snapshotIndex);
+    }
+
+    static String describe(final String source, final List<String> misreadings)
+    {
+        return "this build would misread the stored state, whose records " + source + " describes. " +
+            String.join(". ", misreadings);
     }
 }

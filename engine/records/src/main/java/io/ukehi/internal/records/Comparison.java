@@ -24,6 +24,9 @@ public final class Comparison
     /** The name that a typed machine gives the codec of messages whose bytes do not tell their type. */
     private static final String PLAIN_MESSAGES = "messages of type ";
 
+    /** Outside the keys of tables, a number has the same bytes in each of these types. */
+    private static final Set<String> VARINTS = Set.of("short", "int", "long");
+
     private record Visit(String before, String now, boolean isKey)
     {
     }
@@ -64,7 +67,8 @@ public final class Comparison
     /** The misreadings among the {@linkplain #conflicts(Description, Description, String) conflicts of one codec}. */
     public static List<String> misreadings(final Description stored, final Description current, final String root)
     {
-        return new Comparison(stored, current, true).ofRoot(root);
+        // The stored bytes cannot have an addition of a later version, whatever its name is.
+        return new Comparison(stored, current.limitedTo(current.roots.keySet(), stored.version), true).ofRoot(root);
     }
 
     private List<String> ofRoot(final String name)
@@ -145,7 +149,7 @@ public final class Comparison
         final List<String> old = Description.words(before);
         final List<String> words = Description.words(now);
         if (old.size() != words.size() ||
-            !IntStream.range(0, old.size()).allMatch(i -> isSameWord(old.get(i), words.get(i))))
+            !IntStream.range(0, old.size()).allMatch(i -> isSameWord(old.get(i), words.get(i), isKey)))
         {
             return false;
         }
@@ -160,16 +164,20 @@ public final class Comparison
         return true;
     }
 
-    private boolean isSameWord(final String before, final String now)
+    private boolean isSameWord(final String before, final String now, final boolean isKey)
     {
         final Declaration old = stored.declarations.get(before);
         final Declaration declaration = current.declarations.get(now);
         if (null == old || null == declaration)
         {
-            return before.equals(now);
+            return before.equals(now) ||
+                isForMisreadings && !isKey && VARINTS.contains(before) && VARINTS.contains(now);
         }
-        // A renaming cannot take the name of another stored type.
-        return old.kind().equals(declaration.kind()) && (before.equals(now) || !stored.declarations.containsKey(now));
+        // A renaming cannot take the name of another stored type. But if the old name is gone, two types have become
+        // one, as when the earlier build returns after a split, and their components decide.
+        final boolean isOtherType = !before.equals(now) && stored.declarations.containsKey(now) &&
+            (!isForMisreadings || current.declarations.containsKey(before));
+        return old.kind().equals(declaration.kind()) && !isOtherType;
     }
 
     private void compareDeclarations(final Visit visit)

@@ -155,8 +155,14 @@ public final class Description
             "the stored description is damaged: " + cause + ". Restore it from version control");
     }
 
+    /** The state machine version of the description. */
+    public long version()
+    {
+        return version;
+    }
+
     /** Returns what some of the codecs can write at a version: it has no later addition, and no type of those. */
-    public Description limitedTo(final Collection<String> rootNames, final int versionInForce)
+    public Description limitedTo(final Collection<String> rootNames, final long versionInForce)
     {
         final Description limited = new Description(versionInForce);
         final ArrayDeque<String> words = new ArrayDeque<>();
@@ -176,7 +182,7 @@ public final class Description
         return limited;
     }
 
-    private static Declaration limitedTo(final Declaration whole, final int version, final Collection<String> usedWords)
+    private static Declaration limitedTo(final Declaration whole, final long version, final Collection<String> used)
     {
         final List<Entry> entries = new ArrayList<>();
         for (final Entry entry : whole.entries)
@@ -184,7 +190,7 @@ public final class Description
             if (entry.since <= version)
             {
                 entries.add(entry);
-                usedWords.addAll(ENUM.equals(whole.kind) ? List.of() : words(entry.text));
+                used.addAll(ENUM.equals(whole.kind) ? List.of() : words(entry.text));
             }
         }
         return new Declaration(whole.kind, entries);
