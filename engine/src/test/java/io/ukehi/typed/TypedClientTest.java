@@ -13,6 +13,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -111,7 +113,19 @@ class TypedClientTest
     void shouldCancelTheCallWhenItsTypedFutureIsCancelled()
     {
         final CompletableFuture<Long> call = new CompletableFuture<>();
-        TypedClient.converted(call, Object::toString).cancel(false);
+        ConvertedCall.of(call, Object::toString).cancel(false);
         assertTrue(call.isCancelled());
+    }
+
+    /** A callback that repeats the command must not run while the first one can still be sent. */
+    @Test
+    void shouldCancelTheCallBeforeTheCallbacksWhenItsTypedFutureTimesOut()
+    {
+        final CompletableFuture<Long> call = new CompletableFuture<>();
+        final CompletableFuture<String> typed = ConvertedCall.of(call, Object::toString);
+        final CompletableFuture<Boolean> wasCancelled = typed.handle((value, failure) -> call.isCancelled());
+        typed.orTimeout(1, TimeUnit.MILLISECONDS);
+        assertTrue(wasCancelled.join());
+        assertEquals(TimeoutException.class, failure(Throwable.class, typed).getClass());
     }
 }

@@ -54,8 +54,11 @@ import java.util.function.Function;
  * reply. The message timeout still limits the wait for the reply to a command that was sent.
  * <p>
  * <b>Every future completes.</b> It fails with {@link OutcomeUnknownException} if the command may have been applied.
- * After any other {@link UkehiClientException} the command was not applied. Cancelling a future stops the call only if
- * it has not been sent yet.
+ * After any other {@link UkehiClientException} the command was not applied.
+ * <p>
+ * <b>Giving up.</b> If the program ends a future itself, as with {@code cancel} or {@code orTimeout}, the client drops
+ * the call unless it has sent it. So the outcome is unknown to the program. A timeout of {@code get}, or the end of a
+ * future that was derived with {@code thenApply} or the like, drops nothing.
  * <p>
  * <b>An open client keeps the process alive</b> after the main method has returned, unless a daemon thread has opened
  * it. It does not if the main method has thrown.

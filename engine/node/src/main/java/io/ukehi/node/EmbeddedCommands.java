@@ -239,6 +239,10 @@ final class EmbeddedCommands
         final int type, final MutableDirectBuffer buffer, final int offset, final int length)
     {
         final long correlationId = buffer.getLong(offset + CORRELATION_ID_OFFSET, LITTLE_ENDIAN);
+        if (!futures.isEmpty() && dropIfGivenUp(correlationId))
+        {
+            return ControlledMessageHandler.Action.CONTINUE;
+        }
         try
         {
             return proposer.propose(correlationId, buffer, offset, length) ?
@@ -250,6 +254,13 @@ final class EmbeddedCommands
             onEnded(correlationId, CommandOutcome.UNKNOWN);
             throw thrown;
         }
+    }
+
+    /** A command may wait long for the first leader, or for room. The program may have ended its future meanwhile. */
+    private boolean dropIfGivenUp(final long correlationId)
+    {
+        final CompletableFuture<CommandResult> future = futures.get(correlationId);
+        return null != future && future.isDone() && futures.remove(correlationId, future);
     }
 
     /** Duty-cycle thread: a command ended without being committed. */

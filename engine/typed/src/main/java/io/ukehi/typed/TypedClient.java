@@ -22,7 +22,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Sends records to a {@link TypedMachine} through an {@link AsyncClient}, whose rules for order, back pressure,
- * callbacks and cancelling apply. Any number of threads can share it.
+ * callbacks and giving up apply. Any number of threads can share it.
  * <pre>{@code
  * var wallet = new TypedClient<>(node.client(), Codecs.of(Command.class, Query.class, Result.class));
  * Result result = wallet.submit(RequestKey.of(key), new Transfer("alice", "bob", 30)).join().value();
@@ -64,75 +64,75 @@ public final class TypedClient<C, Q, R>
     /** Sends a command, as {@link AsyncClient#submit(byte[])} does. */
     public CompletableFuture<TypedReply<R>> submit(final C command)
     {
-        return converted(client.submit(commands.encode(command)), this::reply);
+        return ConvertedCall.of(client.submit(commands.encode(command)), this::reply);
     }
 
     /** Sends a command, with a timeout for the whole call. */
     public CompletableFuture<TypedReply<R>> submit(final C command, final Duration timeout)
     {
-        return converted(client.submit(commands.encode(command), timeout), this::reply);
+        return ConvertedCall.of(client.submit(commands.encode(command), timeout), this::reply);
     }
 
     /** Sends a command that is applied only if its key is new. See {@link AsyncClient#submit(RequestKey, byte[])}. */
     public CompletableFuture<TypedReply<R>> submit(final RequestKey key, final C command)
     {
-        return converted(client.submit(key, commands.encode(command)), this::keyed);
+        return ConvertedCall.of(client.submit(key, commands.encode(command)), this::keyed);
     }
 
     /** Sends a command with a key, and with a timeout for the whole call. */
     public CompletableFuture<TypedReply<R>> submit(final RequestKey key, final C command, final Duration timeout)
     {
-        return converted(client.submit(key, commands.encode(command), timeout), this::keyed);
+        return ConvertedCall.of(client.submit(key, commands.encode(command), timeout), this::keyed);
     }
 
     /** Sends a command that the client's sender numbers. See {@link AsyncClient#submit(long, byte[])}. */
     public CompletableFuture<TypedReply<R>> submit(final long number, final C command)
     {
-        return converted(client.submit(number, commands.encode(command)), this::reply);
+        return ConvertedCall.of(client.submit(number, commands.encode(command)), this::reply);
     }
 
     /** Sends a command with a number, and with a timeout for the whole call. */
     public CompletableFuture<TypedReply<R>> submit(final long number, final C command, final Duration timeout)
     {
-        return converted(client.submit(number, commands.encode(command), timeout), this::reply);
+        return ConvertedCall.of(client.submit(number, commands.encode(command), timeout), this::reply);
     }
 
     /** Finds the outcome of a key that was first sent within the retention, and bars the key if it is new. */
     public CompletableFuture<TypedSettlement<R>> settle(final RequestKey key)
     {
-        return converted(client.settle(key), this::settlement);
+        return ConvertedCall.of(client.settle(key), this::settlement);
     }
 
     /** Finds the outcome of a key, as {@link AsyncClient#settle(RequestKey, Instant)} does. */
     public CompletableFuture<TypedSettlement<R>> settle(final RequestKey key, final Instant firstSentAt)
     {
-        return converted(client.settle(key, firstSentAt), this::settlement);
+        return ConvertedCall.of(client.settle(key, firstSentAt), this::settlement);
     }
 
     /** Finds the outcome of a key, with a timeout for the whole call. */
     public CompletableFuture<TypedSettlement<R>> settle(
         final RequestKey key, final Instant firstSentAt, final Duration timeout)
     {
-        return converted(client.settle(key, firstSentAt, timeout), this::settlement);
+        return ConvertedCall.of(client.settle(key, firstSentAt, timeout), this::settlement);
     }
 
     /** Sends a query whose answer includes all that was committed before. */
     public CompletableFuture<TypedAnswer<R>> query(final Q query)
     {
-        return converted(client.query(ReadConsistency.LINEARIZABLE, queries.encode(query)), this::answer);
+        return ConvertedCall.of(client.query(ReadConsistency.LINEARIZABLE, queries.encode(query)), this::answer);
     }
 
     /** Sends a query, as {@link AsyncClient#query(ReadConsistency, byte[])} does. */
     public CompletableFuture<TypedAnswer<R>> query(final ReadConsistency consistency, final Q query)
     {
-        return converted(client.query(consistency, queries.encode(query)), this::answer);
+        return ConvertedCall.of(client.query(consistency, queries.encode(query)), this::answer);
     }
 
     /** Sends a query, with a timeout for the whole call. */
     public CompletableFuture<TypedAnswer<R>> query(
         final ReadConsistency consistency, final Q query, final Duration timeout)
     {
-        return converted(client.query(consistency, queries.encode(query), timeout), this::answer);
+        return ConvertedCall.of(client.query(consistency, queries.encode(query), timeout), this::answer);
     }
 
     /** Receives the messages to this client's session, if all have one type. See {@link AsyncClient#receive}. */
@@ -230,35 +230,5 @@ public final class TypedClient<C, Q, R>
     private TypedAnswer<R> answer(final QueryAnswer answer)
     {
         return new TypedAnswer<>(answer.index(), answer.memberId(), decode(answer.reply()));
-    }
-
-    /** Unlike {@code thenApply}, this passes a cancellation back to the call, and does not wrap exceptions. */
-    static <S, T> CompletableFuture<T> converted(final CompletableFuture<S> call, final Function<S, T> conversion)
-    {
-        final CompletableFuture<T> result = new CompletableFuture<>();
-        call.whenComplete((value, failure) ->
-        {
-            if (null != failure)
-            {
-                result.completeExceptionally(failure);
-                return;
-            }
-            try
-            {
-                result.complete(conversion.apply(value));
-            }
-            catch (final Throwable ex)
-            {
-                result.completeExceptionally(ex);
-            }
-        });
-        result.whenComplete((value, failure) ->
-        {
-            if (result.isCancelled())
-            {
-                call.cancel(false);
-            }
-        });
-        return result;
     }
 }

@@ -1,0 +1,72 @@
+package io.ukehi.typed;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * The future of a call whose result is converted. Unlike that of {@code thenApply}, it does not wrap exceptions, and it
+ * cancels the call if the program ends it first, for example with {@code cancel} or {@code orTimeout}.
+ * <p>
+ * It cancels the call before it completes itself. Otherwise a callback could repeat a command that is still sent.
+ */
+final class ConvertedCall<T> extends CompletableFuture<T>
+{
+    private final CompletableFuture<?> call;
+
+    private ConvertedCall(final CompletableFuture<?> call)
+    {
+        this.call = call;
+    }
+
+    static <S, T> CompletableFuture<T> of(final CompletableFuture<S> call, final Function<S, T> conversion)
+    {
+        final ConvertedCall<T> result = new ConvertedCall<>(call);
+        call.whenComplete((value, failure) ->
+        {
+            if (null == failure)
+            {
+                result.convert(value, conversion);
+            }
+            else if (!call.isCancelled())
+            {
+                result.completeExceptionally(failure);
+            }
+        });
+        // Some methods, such as completeAsync, end a future without a call of those below.
+        result.whenComplete((value, failure) -> call.cancel(false));
+        return result;
+    }
+
+    private <S> void convert(final S value, final Function<S, T> conversion)
+    {
+        try
+        {
+            complete(conversion.apply(value));
+        }
+        catch (final Throwable ex)
+        {
+            completeExceptionally(ex);
+        }
+    }
+
+    @Override
+    public boolean complete(final T value)
+    {
+        call.cancel(false);
+        return super.complete(value);
+    }
+
+    @Override
+    public boolean completeExceptionally(final Throwable failure)
+    {
+        call.cancel(false);
+        return super.completeExceptionally(failure);
+    }
+
+    @Override
+    public boolean cancel(final boolean mayInterruptIfRunning)
+    {
+        call.cancel(false);
+        return super.cancel(mayInterruptIfRunning);
+    }
+}
