@@ -145,7 +145,9 @@ public final class FileFencingGuard implements AutoCloseable
     {
         if (null == lock)
         {
-            throw new IOException("the guard " + path + " is in use");
+            throw new IOException("the guard " + path + " is in use, by this process or another one: close that " +
+                "guard first. If an undeployed application has left it open, it is in use until the garbage " +
+                "collector has removed that application, or the process has ended");
         }
         return new GuardFile.OfChannel(lock, lock.channel());
     }

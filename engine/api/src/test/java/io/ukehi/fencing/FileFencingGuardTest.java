@@ -1,5 +1,6 @@
 package io.ukehi.fencing;
 
+import static io.ukehi.Await.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -7,17 +8,24 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.internal.os.LockedFile;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.ByteBuffer;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -122,6 +130,44 @@ class FileFencingGuardTest
             {
                 assertTrue(again.tryAccept(1));
             }
+        }
+    }
+
+    @Tag("long")
+    @EnabledOnOs(OS.LINUX)
+    @Test
+    void shouldOpenAgainWhenAnUndeployedApplicationHasLeftItOpen(@TempDir final Path directory) throws Exception
+    {
+        final Path path = directory.resolve("guard");
+        leaveOpenInOwnLoader(path);
+        await(() ->
+        {
+            System.gc();
+            try (FileFencingGuard guard = FileFencingGuard.open(path))
+            {
+                assertEquals(7, guard.highest());
+                return true;
+            }
+            catch (final IOException ignore)
+            {
+                return false;
+            }
+        });
+    }
+
+    private static void leaveOpenInOwnLoader(final Path path) throws Exception
+    {
+        final List<URL> urls = new ArrayList<>();
+        for (final String entry : System.getProperty("java.class.path").split(File.pathSeparator))
+        {
+            urls.add(Path.of(entry).toUri().toURL());
+        }
+        try (URLClassLoader loader = new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader()))
+        {
+            final Class<?> type = loader.loadClass(FileFencingGuard.class.getName());
+            final Object guard = type.getMethod("create", Path.class).invoke(null, path);
+            type.getMethod("tryAccept", long.class).invoke(guard, 7);
+            assertThrows(IOException.class, () -> FileFencingGuard.open(path));
         }
     }
 

@@ -1,15 +1,18 @@
 package io.ukehi.internal.os;
 
 import java.io.Closeable;
+import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -73,10 +76,11 @@ public final class LockedFile implements Closeable
 
     private static LockedFile registerAndLock(final Object key, final Path path) throws IOException
     {
-        if (null != System.getProperties().putIfAbsent(HELD + key, path.toString()))
+        if (null != System.getProperty(HELD + key) && mayBeOpen(key))
         {
             return null;
         }
+        System.setProperty(HELD + key, path.toString());
         FileChannel locked = null;
         try
         {
@@ -92,6 +96,30 @@ public final class LockedFile implements Closeable
             }
         }
         return null == locked ? null : new LockedFile(key, locked);
+    }
+
+    /**
+     * A registration outlives its file if a server has undeployed an application that has not closed it: the garbage
+     * collector closes the file together with that copy of this class. Only Linux shows that without opening the file.
+     */
+    private static boolean mayBeOpen(final Object key)
+    {
+        final File[] descriptors = new File("/proc/self/fd").listFiles();
+        return null == descriptors || 0 == descriptors.length ||
+            Arrays.stream(descriptors).anyMatch(descriptor -> mayLeadTo(key, descriptor.toPath()));
+    }
+
+    private static boolean mayLeadTo(final Object key, final Path descriptor)
+    {
+        try
+        {
+            return key.equals(keyOf(descriptor));
+        }
+        catch (final IOException ex)
+        {
+            // A descriptor that is missing was closed after it was listed.
+            return !(ex instanceof NoSuchFileException);
+        }
     }
 
     /**
