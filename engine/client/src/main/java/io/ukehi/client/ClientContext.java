@@ -36,6 +36,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * The settings of a client. The setters can be chained. {@link UkehiClient#connect} calls {@link #conclude()}, which
@@ -469,6 +470,8 @@ public final class ClientContext
 
     final Settings settings;
     ClientPort.Factory ports = AeronClientPort::open;
+    /** As in {@link ClientSettings}. */
+    LongSupplier memberIdentity;
     private Aeron aeron;
     private ErrorHandler errorHandler;
     private NanoClock nanoClock = SystemNanoClock.INSTANCE;
@@ -686,8 +689,8 @@ public final class ClientContext
     {
         return new ClientSettings(
             endpoints(), tellsEndpointCount, clusterId(), groupId(), clusterIdentity(), sender, isOfMember,
-            connectTimeoutNs(), messageTimeoutNs(), keepAliveIntervalNs(), keepAliveTimeoutNs(), backoffMinNs(),
-            backoffMaxNs(), maxOutstanding(), nanoClock, errorHandler);
+            memberIdentity, connectTimeoutNs(), messageTimeoutNs(), keepAliveIntervalNs(), keepAliveTimeoutNs(),
+            backoffMinNs(), backoffMaxNs(), maxOutstanding(), nanoClock, errorHandler);
     }
 
     LinkSettings linkSettings()
@@ -724,6 +727,7 @@ public final class ClientContext
         copy.tellsEndpointCount = tellsEndpointCount;
         copy.sender = sender;
         copy.isOfMember = isOfMember;
+        copy.memberIdentity = memberIdentity;
         return copy;
     }
 

@@ -5,6 +5,7 @@ import io.ukehi.internal.client.link.ClientPort;
 import io.ukehi.internal.client.link.LinkSettings;
 
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /** Passes the calls of other packages to the methods of this one. */
 final class PackageAccess extends ClientAccess<ClientContext, AsyncClient>
@@ -42,6 +43,12 @@ final class PackageAccess extends ClientAccess<ClientContext, AsyncClient>
     public void joinMember(final ClientContext context, final String endpoints)
     {
         context.joinMember(endpoints);
+    }
+
+    @Override
+    public void bindToMember(final ClientContext context, final LongSupplier identity)
+    {
+        context.memberIdentity = identity;
     }
 
     @Override

@@ -20,7 +20,7 @@ package io.ukehi.client;
  * The client switches to a new identity when most of its endpoints and members have answered with it, and none last
  * answered with the old one. It cannot tell a restored cluster from an unrelated one at the same addresses. If an old
  * address stays silent, restart the client. With {@link ClientContext#clusterIdentity(String)} the client never
- * switches.
+ * switches, and neither does a node's own client.
  */
 public final class TwoClustersException extends UkehiClientException
 {

@@ -215,6 +215,6 @@ final class NodeAeron implements PeerLink, PeerLinkListener
     /** Tells the clients, and closes the links to them and to the peers. */
     void closeLinks()
     {
-        CloseHelper.closeAll(driver.isOpen() ? errors : error -> {}, frontend, peers);
+        CloseHelper.closeAll(driver.isOpen() ? errors : error -> {}, frontend, peers, driver::endClaim);
     }
 }

@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -30,6 +31,7 @@ final class NodeClients implements AutoCloseable
 
     private final NodeContext context;
     private final Supplier<String> members;
+    private final LongSupplier identity;
     private final KeepAlive keepAlive;
     private final ErrorHandler errors;
     private final ReentrantLock lock = new ReentrantLock();
@@ -39,12 +41,18 @@ final class NodeClients implements AutoCloseable
     private volatile Throwable failure;
 
     /**
-     * @param members where clients reach the members that the node knows.
-     * @param errors  of the node, for a client without an error handler of its own.
+     * @param members  where clients reach the members that the node knows.
+     * @param identity of the node's cluster, as the node tells it to clients.
+     * @param errors   of the node, for a client without an error handler of its own.
      */
     NodeClients(
-        final NodeContext context, final Supplier<String> members, final KeepAlive keepAlive, final ErrorHandler errors)
+        final NodeContext context,
+        final Supplier<String> members,
+        final LongSupplier identity,
+        final KeepAlive keepAlive,
+        final ErrorHandler errors)
     {
+        this.identity = identity;
         this.keepAlive = keepAlive;
         this.errors = errors;
         this.context = context;
@@ -98,6 +106,7 @@ final class NodeClients implements AutoCloseable
     {
         ACCESS.joinMember(settings, ClientEndpoint.ownFirst(context.memberId(),
             context.ipcIngress() ? ClientEndpoint.IPC : context.own().clientEndpoint(), members.get()));
+        ACCESS.bindToMember(settings, identity);
         if (!ACCESS.hasIdleStrategy(settings))
         {
             settings.idleStrategy(new IdleByAge());

@@ -132,7 +132,9 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
         this.requests = new EmbeddedRequests(commands.sessionId());
         this.keepAlive = new KeepAlive(context.threadName() + "-alive", this::awaitCallbacks);
         this.isHolding = !Thread.currentThread().isDaemon() && DriverMode.EXTERNAL != context.driverMode();
-        this.clients = new NodeClients(context, () -> agent.member.links.clientEndpoints, keepAlive, errors);
+        this.clients = new NodeClients(
+            context, () -> agent.member.links.clientEndpoints, () -> aeron.frontend().clusterIdentity(), keepAlive,
+            errors);
         this.shutdown = new Shutdown("member " + context.memberId(), this, clock, CALLBACK_TIMEOUT_NS);
         events.start();
     }
@@ -167,6 +169,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
             security = null == shared || 0 == context.groupId() ? aeron.security : null;
             driver.securedBy(aeron.security);
             driver.limitedBy(aeron.memory.streams);
+            driver.claims(context.clusterId(), context.ipcIngress());
             http = context.groups() > 1 ?
                 null : ServedNode.open(context, new ServedNode(context, this), security, errors);
             OwnHost.await(context.memberId(), context.listen().host(), context.bootstrapTimeoutNs(), clock, errors);
@@ -213,13 +216,21 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
     private void open()
     {
         storage.lock(events);
+        if (DriverMode.EXTERNAL == context.driverMode())
+        {
+            // It may refuse the cluster id, which a new directory would keep for good.
+            driver.open(this::onConnected, aeron::closeLinks);
+        }
         final CompletableFuture<Void> opening = CompletableFuture.runAsync(
             storage::open, runnable -> new NodeThread(runnable, context.threadName() + "-log").start());
         final Thread launcher = Thread.currentThread();
         opening.whenComplete((result, failure) -> LockSupport.unpark(launcher));
         try
         {
-            driver.open(this::onConnected, aeron::closeLinks);
+            if (!driver.isOpen())
+            {
+                driver.open(this::onConnected, aeron::closeLinks);
+            }
             RecordLinkage.link();
             while (!opening.isDone())
             {

@@ -45,6 +45,8 @@ final class ClientDispatcher implements MessageAssembler.Receiver
     ClientHandler handler;
     /** The longest accepted command in bytes. */
     int maxCommandLength;
+    /** The ids of the cluster's members, as far as this one knows them. */
+    int[] memberIds = {};
 
     ClientDispatcher(
         final ClientFrontend frontend,
@@ -320,7 +322,7 @@ final class ClientDispatcher implements MessageAssembler.Receiver
         final String channel = forCaller(ClientResponseChannel.accept(
             request.channel, request.streamId, config.ingressStreamId, config.terms.least()));
         final ClientIdentity identity = null == caller ? null : caller.identity();
-        if (null == channel)
+        if (null == channel || ClientResponseChannel.leadsToMember(channel, request.streamId, config, memberIds))
         {
             drops.increment(DropReason.REFUSED_CHANNEL);
         }

@@ -342,6 +342,7 @@ public final class ClientFrontend implements AutoCloseable
      */
     public void onMembers(final long index, final String endpoints)
     {
+        dispatcher.memberIds = ClientResponseChannel.idsOf(endpoints);
         encoder.members(index, endpoints);
         connections.onMembers();
     }
@@ -399,10 +400,17 @@ public final class ClientFrontend implements AutoCloseable
     {
         if (clusterIdentity != encoder.identity || membersToBegin != expectedMembers)
         {
+            config.sentIdentity = clusterIdentity;
             encoder.identity = clusterIdentity;
             expectedMembers = membersToBegin;
             connections.onCluster(membersToBegin);
         }
+    }
+
+    /** Any thread, also after the end: the identity of {@link #onCluster}. No client learns it earlier. */
+    public long clusterIdentity()
+    {
+        return config.sentIdentity;
     }
 
     /** Sets how many members this node has heard from another cluster. Clients learn it when they connect. */

@@ -70,6 +70,9 @@ public final class ClientFrontendConfig
     public BufferPool requestPool = new BufferPool(Long.MAX_VALUE);
     public BufferPool replyPool = new BufferPool(Long.MAX_VALUE);
 
+    /** The identity of the cluster that a frontend has last sent. It outlives a frontend that is opened again. */
+    volatile long sentIdentity;
+
     public ClientFrontendConfig(final long clusterId, final int groupId, final int nodeId)
     {
         this.clusterId = clusterId;

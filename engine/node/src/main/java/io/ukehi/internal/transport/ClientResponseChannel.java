@@ -6,6 +6,7 @@ import io.ukehi.internal.aeron.encryption.Caller;
 import io.ukehi.internal.aeron.stream.GroupStreams;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * Checks the channel on which a client wants its replies.
@@ -22,6 +23,7 @@ final class ClientResponseChannel
     /**
      * On IPC, a node listens on the ingress stream plus its id. Replies on such a stream would reach a node instead of
      * a client. So this many streams are refused, from the ingress stream on, which covers the ids up to 127.
+     * {@link #leadsToMember} covers higher ones.
      */
     static final int RESERVED_IPC_STREAMS = 128;
 
@@ -37,6 +39,7 @@ final class ClientResponseChannel
         CommonContext.SOCKET_RCVBUF_PARAM_NAME, CommonContext.RECEIVER_WINDOW_LENGTH_PARAM_NAME);
     private static final Pattern ENDPOINT = Pattern.compile("(?:[A-Za-z0-9._-]{1,200}|\\[[0-9A-Fa-f:.]{2,60}])" +
         ":([0-9]{1,5})");
+    private static final Pattern MEMBER_ID = Pattern.compile("(?:^|,)([0-9]+)=");
     private static final int MAX_PORT = 65_535;
 
     private ClientResponseChannel()
@@ -74,6 +77,22 @@ final class ClientResponseChannel
         }
         return GroupStreams.isWithin(streamId, ingressStreamId, 1) || !isEndpoint(endpoint) ?
             null : "aeron:udp?endpoint=" + endpoint + "|" + tail;
+    }
+
+    /** Whether this member, or another one that may share its media driver, listens on an accepted channel. */
+    static boolean leadsToMember(
+        final String channel, final int streamId, final ClientFrontendConfig config, final int[] memberIds)
+    {
+        final int ownGroup = GroupStreams.groupOf(config.ingressStreamId);
+        return channel.startsWith(CommonContext.IPC_CHANNEL) && IntStream.range(0, config.groupCount)
+            .map(group -> streamId - GroupStreams.of(group - ownGroup, config.ingressStreamId))
+            .anyMatch(id -> config.nodeId == id || IntStream.of(memberIds).anyMatch(member -> member == id));
+    }
+
+    /** The ids in a list of {@code ID=HOST:PORT}. */
+    static int[] idsOf(final String endpoints)
+    {
+        return MEMBER_ID.matcher(endpoints).results().mapToInt(id -> Integer.parseInt(id.group(1))).toArray();
     }
 
     /** An accepted channel with term buffers of another length. */

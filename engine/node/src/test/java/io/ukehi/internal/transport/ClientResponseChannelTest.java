@@ -1,12 +1,15 @@
 package io.ukehi.internal.transport;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.aeron.ChannelUri;
 import io.ukehi.internal.aeron.stream.GroupStreams;
+import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -125,6 +128,20 @@ class ClientResponseChannelTest
             }
         }
         assertNull(ClientResponseChannel.accept("aeron:ipc", INGRESS_STREAM_ID + 1, ingress, TERM_LENGTH));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void shouldRefuseTheIpcStreamOfAMemberWhenItsIdIsHigh(final int group)
+    {
+        final ClientFrontendConfig config = new ClientFrontendConfig(1, group, 200);
+        config.groupCount = 3;
+        config.ingressStreamId = GroupStreams.of(group, INGRESS_STREAM_ID);
+        final int[] others = ClientResponseChannel.idsOf("7=[::1]:9101,5000=host2:9102");
+        assertEquals(List.of(-1893, -1700, -893, -700, 107, 300, 3100, 4100, 5100), IntStream.range(-9000, 9000)
+            .filter(stream -> ClientResponseChannel.leadsToMember("aeron:ipc", stream, config, others))
+            .boxed().toList());
+        assertFalse(ClientResponseChannel.leadsToMember("aeron:udp?endpoint=localhost:4001", 300, config, others));
     }
 
     @Tag("long")

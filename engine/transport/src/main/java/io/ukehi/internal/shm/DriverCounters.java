@@ -4,6 +4,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import java.util.function.Predicate;
 import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.CountersReader;
 
@@ -18,6 +19,12 @@ public final class DriverCounters
 
     /** Type of the counter that only a member's own driver has. Its value is 1 with security, and otherwise 0. */
     public static final int OWN_DRIVER_TYPE_ID = 7097;
+
+    /** Type of the counter with which a member claims its ids on an external driver. Its key begins like the first. */
+    public static final int CLAIM_TYPE_ID = 7095;
+
+    /** Length of the ids in a key. */
+    public static final int IDS_LENGTH = 16;
 
     private static final int GROUP_OFFSET = Long.BYTES;
     private static final int MEMBER_OFFSET = GROUP_OFFSET + Integer.BYTES;
@@ -42,8 +49,23 @@ public final class DriverCounters
     public static boolean hasMember(
         final CountersReader counters, final long clusterId, final int groupId, final int memberId)
     {
-        return NONE != find(counters, MEMBER_TYPE_ID, key -> clusterId == key.getLong(0, LITTLE_ENDIAN) &&
-            groupId == key.getInt(GROUP_OFFSET, LITTLE_ENDIAN) && memberId == key.getInt(MEMBER_OFFSET, LITTLE_ENDIAN));
+        return NONE != find(counters, MEMBER_TYPE_ID, key -> hasIds(key, clusterId, groupId, memberId));
+    }
+
+    /** Whether a key begins with the ids of a member. */
+    public static boolean hasIds(final DirectBuffer key, final long clusterId, final int groupId, final int memberId)
+    {
+        return clusterId == key.getLong(0, LITTLE_ENDIAN) &&
+            groupId == key.getInt(GROUP_OFFSET, LITTLE_ENDIAN) && memberId == key.getInt(MEMBER_OFFSET, LITTLE_ENDIAN);
+    }
+
+    /** Writes the ids of a member to the beginning of a key. */
+    public static void putIds(
+        final MutableDirectBuffer key, final long clusterId, final int groupId, final int memberId)
+    {
+        key.putLong(0, clusterId, LITTLE_ENDIAN);
+        key.putInt(GROUP_OFFSET, groupId, LITTLE_ENDIAN);
+        key.putInt(MEMBER_OFFSET, memberId, LITTLE_ENDIAN);
     }
 
     private static int find(final CountersReader counters, final int typeId, final Predicate<DirectBuffer> isKey)

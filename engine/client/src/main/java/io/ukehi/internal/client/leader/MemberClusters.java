@@ -8,6 +8,7 @@ import io.ukehi.internal.client.link.Member;
 import io.ukehi.internal.client.link.Members;
 
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * Binds a client to one cluster, by the identity in the members' answers. The client follows, asks and believes only
@@ -20,7 +21,8 @@ import java.util.concurrent.TimeUnit;
  * </pre>
  * The first identity must come from an endpoint of the settings, or from most of the expected members. An address that
  * is not expected may belong to another cluster by now, and is passed over. If the settings name the identity, the
- * client is bound to that for good, and passes over every member that has another one.
+ * client is bound to that for good, and passes over every member that has another one. A member's own client takes no
+ * other identity than that member's, because another cluster may take the member's place when it has failed.
  * <p>
  * Otherwise a new client must not follow the first leader that answers, because the endpoints may lead to two clusters.
  * {@link FirstCheck} decides how long it waits for the other members. Owned by the thread that uses the client; times
@@ -45,6 +47,8 @@ public final class MemberClusters
     private final Listener listener;
     private final ClusterIdentities named;
     private final FirstCheck firstCheck;
+    /** Null unless the client is a member's own. */
+    private final LongSupplier memberIdentity;
     /** Identity of the client's cluster; 0 while it knows none. */
     private long own;
     /** Whether any address has sent an identity, even one that the client could not take. */
@@ -60,6 +64,7 @@ public final class MemberClusters
         this.listener = listener;
         members = transport.members();
         named = ClusterIdentities.parse(settings.clusterIdentity());
+        memberIdentity = settings.memberIdentity();
         firstCheck = new FirstCheck(settings, transport);
         isChecked = named.isNamed();
     }
@@ -88,7 +93,18 @@ public final class MemberClusters
     {
         final boolean isTooOldForOne =
             null != member.answer && member.protocol < ConnectReplyDecoder.identitySinceVersion();
-        return !named.isNamed() && (!mayHaveBegun || isTooOldForOne || members.isConfigured(member));
+        return !named.isNamed() && mayTake(0) && (!mayHaveBegun || isTooOldForOne || members.isConfigured(member));
+    }
+
+    /** While the client's own member has no identity, one that comes from its address is another cluster's. */
+    private boolean mayTake(final long identity)
+    {
+        if (null == memberIdentity)
+        {
+            return true;
+        }
+        final long ofMember = memberIdentity.getAsLong();
+        return ofMember == identity || 0 == ofMember && members.all()[0].identity != identity;
     }
 
     /** Whether an address has answered, but not for the client's cluster. */
@@ -164,7 +180,8 @@ public final class MemberClusters
         {
             // A list from before the cluster had an identity may name an address that has changed hands since.
             final boolean isUndisputed = !isSplit() && isOfMost(member.identity);
-            if (0 == own && member.isExpected && (members.isConfiguredIn(member.identity) || isUndisputed))
+            if (0 == own && member.isExpected && mayTake(member.identity) &&
+                (members.isConfiguredIn(member.identity) || isUndisputed))
             {
                 own = member.identity;
             }
@@ -187,7 +204,7 @@ public final class MemberClusters
             common = member.isExpected && 0 != member.identity ? member.identity : common;
         }
         final boolean isFirstChoice = !isChecked && members.isConfiguredIn(common);
-        if (common != own && (isFirstChoice || isOfMost(common)))
+        if (common != own && mayTake(common) && (isFirstChoice || isOfMost(common)))
         {
             own = common;
             mayHaveBegun = 0 != own;

@@ -46,7 +46,9 @@ public final class MemberReport
     /** What is known of each member, one line each. */
     public String describe()
     {
-        return members.describe(this::state) + remedy(members.all()) + keyProblems() + lackOfCertificate();
+        final String ofDriver = transport.port().driverProblem();
+        return null != ofDriver ? " " + ofDriver :
+            members.describe(this::state) + remedy(members.all()) + keyProblems() + lackOfCertificate();
     }
 
     /** A member with security drops the datagrams of a client without it, and so seems not to be there. */

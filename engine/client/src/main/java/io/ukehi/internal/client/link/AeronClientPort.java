@@ -388,6 +388,12 @@ public final class AeronClientPort implements ClientPort
     }
 
     @Override
+    public String driverProblem()
+    {
+        return link.pathProblem();
+    }
+
+    @Override
     public boolean isClosed()
     {
         return link.isClosed();

@@ -3,6 +3,7 @@ package io.ukehi.internal.client.link;
 import io.aeron.Aeron;
 import io.ukehi.internal.aeron.driver.ClientDriver;
 import io.ukehi.internal.aeron.driver.DriverFiles;
+import io.ukehi.internal.aeron.driver.DriverPath;
 import io.ukehi.internal.aeron.driver.NamedDirectory;
 import io.ukehi.internal.aeron.encryption.DriverSecurity;
 import io.ukehi.internal.shm.Doorbell;
@@ -11,6 +12,7 @@ import io.ukehi.internal.shm.Ringer;
 import io.ukehi.internal.thread.ProcessHold;
 import io.ukehi.internal.thread.Sleeper;
 import org.agrona.CloseHelper;
+import org.agrona.ErrorHandler;
 import org.agrona.concurrent.IdleStrategy;
 
 import java.util.List;
@@ -44,6 +46,8 @@ public final class AeronLink implements AutoCloseable
     private Ringer ringer;
     /** For the ringer. Aeron unmaps its own when the driver is gone. */
     private DriverFiles files;
+    /** Aeron's thread sets it. */
+    private volatile String pathProblem;
 
     /**
      * @param borrowed as in {@link #borrow}.
@@ -88,10 +92,34 @@ public final class AeronLink implements AutoCloseable
         final Aeron.Context context = null == host ? driver.launch() : new Aeron.Context().aeronDirectoryName(host);
         isDriverChanged = false;
         directoryName = context.aeronDirectoryName();
-        aeron = Aeron.connect(
-            context.errorHandler(ClientErrors.ofLink(ctx)).threadFactory(Thread.ofPlatform().daemon().factory()));
+        pathProblem = null;
+        aeron = Aeron.connect(context.errorHandler(explainingPaths(directoryName, ClientErrors.ofLink(ctx)))
+            .threadFactory(Thread.ofPlatform().daemon().factory()));
         NamedDirectory.checkConnected(aeron);
         driverStartMs = DriverFiles.read(directoryName, DriverFiles::startMs);
+    }
+
+    private ErrorHandler explainingPaths(final String name, final ErrorHandler errors)
+    {
+        return error ->
+        {
+            final String problem = DriverPath.explain(error, name);
+            if (null == problem)
+            {
+                errors.onError(error);
+            }
+            else if (null == pathProblem)
+            {
+                pathProblem = problem;
+                errors.onError(new IllegalStateException(problem));
+            }
+        };
+    }
+
+    /** Any thread: why no stream opens, if the driver has its directory at another path; otherwise null. */
+    String pathProblem()
+    {
+        return pathProblem;
     }
 
     /** The directory of the driver whose guest the client is; null if it uses its own. */

@@ -5,6 +5,7 @@ import io.ukehi.internal.assertion.Invariant;
 import java.lang.invoke.MethodHandles;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * Lets other packages use the parts of a {@code ClientContext} and an {@code AsyncClient} that are no API. Their
@@ -61,6 +62,13 @@ public abstract class ClientAccess<C, A>
 
     /** Makes a context that of a member's own client, with the endpoints of {@link ClientEndpoint#ownFirst}. */
     public abstract void joinMember(C context, String endpoints);
+
+    /**
+     * Keeps a member's own client in that member's cluster.
+     *
+     * @param identity tells any thread the identity that the member sends to its clients.
+     */
+    public abstract void bindToMember(C context, LongSupplier identity);
 
     /** Closes a client whose media driver has stopped. Its calls end with the cause. Does not wait. */
     public abstract void abort(A client, Throwable cause);

@@ -102,6 +102,12 @@ public interface ClientPort extends AutoCloseable
     /** Why members give no keys or have lowered the role, a line each; may be empty, and is null with security off. */
     String keyProblems();
 
+    /** Why the media driver for the network can open no stream for this client; null if no reason is known. */
+    default String driverProblem()
+    {
+        return null;
+    }
+
     /** Whether the application has closed its Aeron client, which ends this client. */
     boolean isClosed();
 

@@ -86,6 +86,12 @@ final class IpcLink implements AutoCloseable
         return link.aeron();
     }
 
+    /** As {@link AeronLink#pathProblem()}. */
+    String pathProblem()
+    {
+        return link.pathProblem();
+    }
+
     /** Watcher's thread: goes on to open the link, and wakes the member for that. Returns whether it is open. */
     boolean tryOpen()
     {

@@ -158,6 +158,11 @@ final class IpcWatcher implements AutoCloseable
             return;
         }
         final IpcLink link = probe.link;
+        if (null != link.pathProblem())
+        {
+            problem = link.pathProblem();
+            return;
+        }
         if (probe.hasFoundMember() && link.tryOpen())
         {
             final LocalDriver found = LocalDriver.of(link.directoryName, link.files.counters());
@@ -195,7 +200,9 @@ final class IpcWatcher implements AutoCloseable
             link.close();
             throw ex;
         }
-        for (int i = 0; i < ANSWER_POLLS && !(link.tryOpen() && probe.hasAnswered()) && !isClosed; i++)
+        for (int i = 0;
+            i < ANSWER_POLLS && !(link.tryOpen() && probe.hasAnswered()) && null == link.pathProblem() && !isClosed;
+            i++)
         {
             LockSupport.parkNanos(ANSWER_POLL_NS);
         }

@@ -1,12 +1,14 @@
 package io.ukehi.internal.aeron.member;
 
 import io.aeron.Aeron;
+import io.aeron.Counter;
 import io.aeron.exceptions.ClientTimeoutException;
 import io.aeron.exceptions.ConductorServiceTimeoutException;
 import io.aeron.exceptions.DriverTimeoutException;
 import io.ukehi.internal.aeron.DriverSettings;
 import io.ukehi.internal.aeron.NetworkException;
 import io.ukehi.internal.aeron.driver.DriverFiles;
+import io.ukehi.internal.aeron.driver.DriverPath;
 import io.ukehi.internal.aeron.driver.DriverThreads;
 import io.ukehi.internal.aeron.driver.EmbeddedDriver;
 import io.ukehi.internal.aeron.driver.NamedDirectory;
@@ -69,6 +71,9 @@ public final class NodeDriver implements AutoCloseable
     private AutoCloseable links;
     private DriverSecurity security;
     private ClientStreams clientStreams;
+    private IpcClaim claim;
+    /** Null unless the driver is external. */
+    private Counter claimed;
     private String directoryName;
     /** Null unless the driver is the node's own. */
     private EmbeddedDriver own;
@@ -127,12 +132,18 @@ public final class NodeDriver implements AutoCloseable
         clientStreams = streams;
     }
 
+    /** Before {@link #open}: the node refuses an external driver on which another member has its ids. */
+    public void claims(final long clusterId, final boolean takesIpc)
+    {
+        claim = new IpcClaim(clusterId, groupId, settings.memberId(), takesIpc);
+    }
+
     /**
      * Launches or finds the driver, and connects to it.
      *
      * @param listener  gets each new Aeron client.
      * @param nodeLinks are closed each time an Aeron client is lost, before its memory is unmapped.
-     * @throws NetworkException if the external driver is missing, or another driver already uses the directory.
+     * @throws NetworkException if the external driver is missing or unusable, or another driver uses the directory.
      */
     public void open(final Consumer<Aeron> listener, final AutoCloseable nodeLinks)
     {
@@ -163,6 +174,11 @@ public final class NodeDriver implements AutoCloseable
                 ex.getMessage(), ex);
         }
         conductor = new SteadyInvoker(aeron.conductorAgentInvoker(), this::onClientError, () -> {});
+        if (settings.isExternal())
+        {
+            DriverPath.check(aeron);
+            claimed = null == claim ? null : claim.take(aeron, conductor);
+        }
         // A client looks for these counters as soon as the member listens.
         if (!settings.isExternal())
         {
@@ -407,6 +423,12 @@ public final class NodeDriver implements AutoCloseable
         own = null;
     }
 
+    /** The node no longer listens. The driver would keep its claim for a second even after the Aeron client's close. */
+    public void endClaim()
+    {
+        CloseHelper.quietClose(claimed);
+    }
+
     /** Closes the Aeron client, and the driver if it belongs to the node. Links and counters must be closed before. */
     @Override
     public void close()
@@ -415,6 +437,7 @@ public final class NodeDriver implements AutoCloseable
         {
             shared.leave(groupId);
         }
+        endClaim();
         CloseHelper.closeAll(isOpen ? errors : error -> {}, bell, aeron, files, own);
     }
 
