@@ -2,7 +2,7 @@ package io.ukehi.push;
 
 /**
  * A client's subscription. It moves to each new leader, until you close it or the client. Use that of a
- * {@code UkehiClient} only on the client's thread.
+ * {@code UkehiClient} only on the client's thread; any thread may close it.
  */
 public interface PushSubscription extends AutoCloseable
 {

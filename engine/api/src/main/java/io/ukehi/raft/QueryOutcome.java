@@ -14,7 +14,7 @@ public enum QueryOutcome
     /** Too many queries are waiting. */
     BACK_PRESSURED,
 
-    /** The query is too long. */
+    /** The query is too long. A member takes queries of up to 131,048 bytes. */
     TOO_LARGE,
 
     /** The member is replaying its log. */

@@ -7,6 +7,7 @@ import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.internal.client.ClientSettings;
 import io.ukehi.internal.client.Listeners;
 import io.ukehi.internal.client.ResultCodes;
+import io.ukehi.internal.client.Turns;
 import io.ukehi.internal.client.calls.WaitingCalls;
 import io.ukehi.internal.client.cycle.ClientCore;
 import io.ukehi.internal.client.link.Members;
@@ -51,8 +52,11 @@ import java.util.concurrent.TimeUnit;
  * }
  * }</pre>
  * <b>One thread uses a client.</b> Several threads may take turns, with a happens-before between them, or share an
- * {@link AsyncClient}. A client works only while it is called. While commands are in flight or subscriptions are open,
- * poll it several times per keep-alive interval. Otherwise it may rest: it checks its session before the next command.
+ * {@link AsyncClient}. A call throws an {@link IllegalStateException}, and changes nothing, while another thread is in
+ * the client. Any thread may close it.
+ * <p>
+ * <b>A client works only while it is called.</b> While commands are in flight or subscriptions are open, poll it
+ * several times per keep-alive interval. Otherwise it may rest: it checks its session before the next command.
  * That check follows a pause of 90% of {@link #sessionTimeoutNs()}, or of that timeout less one second if that is
  * shorter, but of at least half the timeout. {@link #offer} returns {@link #NOT_CONNECTED} during the check.
  * <p>
@@ -163,6 +167,7 @@ public final class UkehiClient implements AutoCloseable
     }
 
     final ClientCore core;
+    private final Turns turns;
     private final ClientSettings settings;
     private final Session session;
     private final SessionLifecycle life;
@@ -177,6 +182,7 @@ public final class UkehiClient implements AutoCloseable
     private UkehiClient(final ClientContext ctx, final boolean isSessionWanted)
     {
         core = openCore(ctx, isSessionWanted);
+        turns = core.turns();
         settings = core.settings();
         session = core.session();
         life = session.lifecycle();
@@ -279,7 +285,15 @@ public final class UkehiClient implements AutoCloseable
      */
     public long offer(final DirectBuffer buffer, final int offset, final int length)
     {
-        return offer(CommandHead.PLAIN, buffer, offset, length);
+        final boolean isClaimed = turns.beginOffer();
+        try
+        {
+            return offer(CommandHead.PLAIN, buffer, offset, length);
+        }
+        finally
+        {
+            turns.endOffer(isClaimed);
+        }
     }
 
     /**
@@ -292,8 +306,15 @@ public final class UkehiClient implements AutoCloseable
      */
     public long offer(final RequestKey key, final DirectBuffer buffer, final int offset, final int length)
     {
-        core.checkThread();
-        return offer(head.key(key), buffer, offset, length);
+        final boolean isClaimed = turns.beginOffer();
+        try
+        {
+            return offer(head.key(key), buffer, offset, length);
+        }
+        finally
+        {
+            turns.endOffer(isClaimed);
+        }
     }
 
     /**
@@ -309,8 +330,15 @@ public final class UkehiClient implements AutoCloseable
         final int offset,
         final int length)
     {
-        core.checkThread();
-        return offer(head.key(keyBuffer, keyOffset, keyLength), buffer, offset, length);
+        final boolean isClaimed = turns.beginOffer();
+        try
+        {
+            return offer(head.key(keyBuffer, keyOffset, keyLength), buffer, offset, length);
+        }
+        finally
+        {
+            turns.endOffer(isClaimed);
+        }
     }
 
     /**
@@ -323,14 +351,20 @@ public final class UkehiClient implements AutoCloseable
      */
     public long offer(final long number, final DirectBuffer buffer, final int offset, final int length)
     {
-        core.checkThread();
-        checkNamed(settings);
-        return offer(head.number(number), buffer, offset, length);
+        final boolean isClaimed = turns.beginOffer();
+        try
+        {
+            checkNamed(settings);
+            return offer(head.number(number), buffer, offset, length);
+        }
+        finally
+        {
+            turns.endOffer(isClaimed);
+        }
     }
 
     private long offer(final CommandHead before, final DirectBuffer buffer, final int offset, final int length)
     {
-        core.checkThread();
         calls.checkOffer();
         core.onOffer();
         return core.offer(before, buffer, offset, length);
@@ -374,7 +408,20 @@ public final class UkehiClient implements AutoCloseable
      */
     public void keepRepliesFrom(final long correlationId)
     {
-        core.checkThread();
+        final boolean isClaimed = turns.beginOffer();
+        try
+        {
+            checkKeeping(correlationId);
+            session.keepRepliesFrom(correlationId);
+        }
+        finally
+        {
+            turns.endOffer(isClaimed);
+        }
+    }
+
+    private void checkKeeping(final long correlationId)
+    {
         checkNamed(settings);
         if (!session.name().wasTaken())
         {
@@ -390,7 +437,6 @@ public final class UkehiClient implements AutoCloseable
             throw new IllegalStateException("an outstanding command or a waiting call relies on its timeout: " +
                 "call keepRepliesFrom before the first command, and outside of the listeners of a call that waits");
         }
-        session.keepRepliesFrom(correlationId);
     }
 
     /**
@@ -402,8 +448,15 @@ public final class UkehiClient implements AutoCloseable
      */
     public int flush()
     {
-        core.checkThread();
-        return core.flushToNetwork();
+        final boolean isClaimed = turns.beginOffer();
+        try
+        {
+            return core.flushToNetwork();
+        }
+        finally
+        {
+            turns.endOffer(isClaimed);
+        }
     }
 
     /**
@@ -428,7 +481,7 @@ public final class UkehiClient implements AutoCloseable
      */
     public int poll(final ReplyListener replyListener, final QueryListener queryListener)
     {
-        if (!core.claim())
+        if (!turns.claim())
         {
             throw new IllegalStateException("a listener must not poll the client");
         }
@@ -442,13 +495,13 @@ public final class UkehiClient implements AutoCloseable
         finally
         {
             program.wrap(null, null);
-            core.release();
+            turns.release();
         }
     }
 
     /**
      * Sends a query, if it can be sent at once. The state machine answers it without an entry in the log.
-     * A query may have 128 KiB, less a header. A client may have up to 256 queries in flight at each member.
+     * A query may have 131,048 bytes. A client may have up to 256 queries in flight at each member.
      *
      * @param consistency which commits the answer must include. {@link ReadConsistency#LINEARIZABLE} and {@link
      *                    ReadConsistency#LEASE} ask the leader, the others the given member.
@@ -479,15 +532,22 @@ public final class UkehiClient implements AutoCloseable
         final int offset,
         final int length)
     {
-        core.checkThread();
-        if (Consistency.STALE != consistency)
+        final boolean isClaimed = turns.beginOffer();
+        try
         {
-            core.onOffer();
+            if (Consistency.STALE != consistency)
+            {
+                core.onOffer();
+            }
+            // Answers that wait for a poll are limited too. They must not hold back the reads that wait.
+            final boolean isUsable = !core.isClosed() && !core.isSplit();
+            return isUsable && listeners.keptAnswerCount() >= settings.maxOutstanding() ? BACK_PRESSURED :
+                core.offerQuery(consistency, maxLagNs, memberId, buffer, offset, length);
         }
-        // Answers that wait for a poll are limited too. They must not hold back the reads that wait.
-        final boolean isUsable = !core.isClosed() && !core.isSplit();
-        return isUsable && listeners.keptAnswerCount() >= settings.maxOutstanding() ? BACK_PRESSURED :
-            core.offerQuery(consistency, maxLagNs, memberId, buffer, offset, length);
+        finally
+        {
+            turns.endOffer(isClaimed);
+        }
     }
 
     static Consistency levelOf(final ReadConsistency consistency)
@@ -714,7 +774,15 @@ public final class UkehiClient implements AutoCloseable
      */
     public PushSubscription receive(final PushListener listener)
     {
-        return pushes.toSession(listener);
+        final boolean isClaimed = turns.beginOffer();
+        try
+        {
+            return pushes.toSession(listener);
+        }
+        finally
+        {
+            turns.endOffer(isClaimed);
+        }
     }
 
     /**
@@ -769,7 +837,15 @@ public final class UkehiClient implements AutoCloseable
             throw new IllegalArgumentException("a filter has 0 to " + max + " bytes, at an offset within 0.." + max +
                 ": " + filter.length + " bytes at " + filterOffset);
         }
-        return pushes.toTopic(topic, from, filterOffset, filter, listener);
+        final boolean isClaimed = turns.beginOffer();
+        try
+        {
+            return pushes.toTopic(topic, from, filterOffset, filter, listener);
+        }
+        finally
+        {
+            turns.endOffer(isClaimed);
+        }
     }
 
     private static void checkFrom(final long from)
@@ -1063,13 +1139,14 @@ public final class UkehiClient implements AutoCloseable
 
     /**
      * Ends the session and frees the client's resources. One more {@link #poll} reports outstanding commands as
-     * unknown. If a listener calls this, it takes effect at the end of the poll. It waits up to half a second
-     * if the stream to the leader is full; after that the session ends by its timeout. Idempotent.
+     * unknown. If a listener or another thread calls this during a poll, it takes effect at the end of that poll. It
+     * waits up to half a second if the stream to the leader is full; after that the session ends by its timeout.
+     * Idempotent.
      */
     @Override
     public void close()
     {
-        core.close();
+        turns.close(core::close, core::askToClose);
     }
 
     /** A duration beyond 292 years becomes the longest one that fits. */

@@ -2,6 +2,7 @@ package io.ukehi.tap;
 
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClientException;
+import io.ukehi.internal.client.Turns;
 import io.ukehi.push.Position;
 import java.time.Duration;
 import java.util.Objects;
@@ -41,8 +42,9 @@ import org.agrona.concurrent.NanoClock;
  * The subscriber does not deliver changes that have no command, which a state machine makes when a timer fires, or when
  * a session begins or ends.
  * <p>
- * Only one thread may use a subscriber. The subscriber works only while it is polled. In the steady state it allocates
- * nothing.
+ * Only one thread at a time may use a subscriber: a poll during another thread's throws an
+ * {@link IllegalStateException}. Any thread may close it. The subscriber works only while it is polled. In the steady
+ * state it allocates nothing.
  */
 public final class LogSubscriber implements AutoCloseable
 {
@@ -55,6 +57,9 @@ public final class LogSubscriber implements AutoCloseable
     private final NanoClock clock;
     private final LogReceiver receiver;
     private final MemberLink link;
+    private final Turns turns = new Turns("polls this subscriber: open a subscriber for each thread, or let threads " +
+        "take turns with a lock");
+    private volatile boolean isCloseAsked;
     private boolean isClosed;
     private boolean isPolling;
 
@@ -114,10 +119,22 @@ public final class LogSubscriber implements AutoCloseable
      */
     public int poll(final LogListener to)
     {
-        if (isPolling)
+        if (!turns.claim())
         {
             throw new IllegalStateException("a listener must not poll the subscriber");
         }
+        try
+        {
+            return pollInTurn(to);
+        }
+        finally
+        {
+            turns.release();
+        }
+    }
+
+    private int pollInTurn(final LogListener to)
+    {
         if (isClosed || link.transport.port().isClosed())
         {
             throw new UkehiClientException("the subscriber is closed");
@@ -137,6 +154,10 @@ public final class LogSubscriber implements AutoCloseable
         if (isClosed)
         {
             link.close();
+        }
+        else if (isCloseAsked)
+        {
+            closeInTurn();
         }
         receiver.rethrow();
         return workCount;
@@ -219,6 +240,11 @@ public final class LogSubscriber implements AutoCloseable
      */
     @Override
     public void close()
+    {
+        turns.close(this::closeInTurn, () -> isCloseAsked = true);
+    }
+
+    private void closeInTurn()
     {
         if (!isClosed)
         {

@@ -2,6 +2,7 @@ package io.ukehi.node;
 
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.internal.client.Codes;
+import io.ukehi.internal.protocol.QueryLength;
 import io.ukehi.raft.QueryOutcome;
 import java.nio.charset.StandardCharsets;
 
@@ -10,8 +11,8 @@ import java.nio.charset.StandardCharsets;
  *
  * @param code  the outcome as the protocol has it; see {@link #outcome()}.
  * @param index last log entry in the state that answered; 0 if none did.
- * @param reply a copy of the state machine's answer. Without an answer it is empty, or has the text of {@link
- *              #failure()}.
+ * @param reply a copy of the state machine's answer. Without an answer it is empty, or has the text of the
+ *              exception.
  */
 public record QueryResult(QueryCode code, long index, byte[] reply)
 {
@@ -27,10 +28,14 @@ public record QueryResult(QueryCode code, long index, byte[] reply)
         return Codes.as(QueryOutcome.class, code);
     }
 
-    /** Class and message of the exception if the outcome is {@link QueryOutcome#FAILED}; otherwise empty. */
+    /**
+     * Class and message of the exception if the outcome is {@link QueryOutcome#FAILED}, and the limit if it is
+     * {@link QueryOutcome#TOO_LARGE}; otherwise empty.
+     */
     public String failure()
     {
-        return QueryCode.FAILED == code ? new String(reply, StandardCharsets.UTF_8) : "";
+        return QueryCode.FAILED == code ? new String(reply, StandardCharsets.UTF_8) :
+            QueryCode.REJECTED_TOO_LARGE == code ? QueryLength.RULE : "";
     }
 
     /** @deprecated Use {@link #outcome()}. */

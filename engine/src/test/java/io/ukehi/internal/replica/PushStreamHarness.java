@@ -5,6 +5,7 @@ import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.codecs.client.StreamDataDecoder;
 import io.ukehi.codecs.client.StreamDataEncoder;
 import io.ukehi.internal.bounded.BufferPool;
+import io.ukehi.internal.client.Turns;
 import io.ukehi.internal.client.reads.PushSubscriptions;
 import io.ukehi.internal.statemachine.Decider;
 import io.ukehi.push.PushListener;
@@ -30,7 +31,7 @@ abstract class PushStreamHarness extends PushHarness implements StreamSink
     final List<String> heard = new ArrayList<>();
     final List<Throwable> failures = new ArrayList<>();
     final List<Runnable> messages = new ArrayList<>();
-    final PushSubscriptions client = new PushSubscriptions(this::subscribe, 0, failures::add);
+    final PushSubscriptions client = new PushSubscriptions(this::subscribe, 0, failures::add, new Turns("polls"));
     Streams streams;
     long clientId = ALICE;
     long connects = 1;

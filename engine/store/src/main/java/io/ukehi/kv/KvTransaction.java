@@ -21,7 +21,7 @@ import org.agrona.MutableDirectBuffer;
  * Keys and values are bytes; those given as strings are UTF-8. Each key can have one operation in each of the two
  * branches. A transaction has at most {@link #MAX_COUNT} conditions, as many operations in each branch, and
  * {@link KvCodec#MAX_COMMAND_LENGTH} bytes in all. A transaction beyond a limit is refused with an
- * {@link IllegalArgumentException} when it is encoded.
+ * {@link IllegalArgumentException} when it is encoded. It copies the arrays that it is given, so you may reuse them.
  */
 public final class KvTransaction
 {
@@ -87,7 +87,7 @@ public final class KvTransaction
 
     private KvTransaction condition(final int kind, final byte[] key, final byte[] expected)
     {
-        conditions.add(new Part(kind, key, expected, 0));
+        conditions.add(new Part(kind, key.clone(), expected.clone(), 0));
         return this;
     }
 
@@ -150,7 +150,7 @@ public final class KvTransaction
 
     private KvTransaction operation(final int op, final byte[] key, final byte[] value, final long ttlNs)
     {
-        (isOtherwise ? others : operations).add(new Part(op, key, value, ttlNs));
+        (isOtherwise ? others : operations).add(new Part(op, key.clone(), value.clone(), ttlNs));
         return this;
     }
 

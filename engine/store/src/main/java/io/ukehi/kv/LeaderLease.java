@@ -23,7 +23,8 @@ import java.util.concurrent.TimeUnit;
  * The lease counts from the time before the request was sent, on this program's monotonic clock, and is a twentieth
  * shorter than the cluster's, because clocks differ. A session that expires loses its locks, so a lease counts for no
  * longer than {@code ukehi.session.timeout}. It is renewed after a third of that time. It ends at once when the client
- * is closed or learns that its session has ended. A call that times out does not end it.
+ * is closed or learns that its session has ended. A call that times out does not end it. The client's clock
+ * limits the lease too, so a program that passes milliseconds or an old time does not trust it for longer.
  * <p>
  * In three cases the holder cannot learn in time that it has lost the lock: the state machine has closed the holder's
  * session, somebody has deleted the key, or cluster time has followed a wrong wall clock after all members were down.
@@ -44,8 +45,8 @@ public final class LeaderLease
     private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long MAX_RETRY_NS = TimeUnit.SECONDS.toNanos(1);
 
-    /** A lock, the session that holds it, and when this program ceases to trust it. */
-    private record Held(KvLock lock, long sessionId, long endNs)
+    /** A lock, the session that holds it, and when the trust in it ends, by the program's and the client's clock. */
+    private record Held(KvLock lock, long sessionId, long endNs, long clientEndNs)
     {
     }
 
@@ -59,6 +60,8 @@ public final class LeaderLease
     /** Whether the session may have the lock by a command whose outcome is unknown. */
     private boolean isPerhapsAcquired;
     private long dueNs;
+    /** The same by the client's clock. */
+    private long clientDueNs;
     private long lookDueNs;
     private boolean hasBegun;
 
@@ -88,7 +91,7 @@ public final class LeaderLease
     public boolean doWork(final long nowNs)
     {
         final long askedNs = client.nanoClock().nanoTime();
-        if (hasBegun && nowNs - dueNs < 0 && !looksFree(nowNs))
+        if (hasBegun && nowNs - dueNs < 0 && askedNs - clientDueNs < 0 && !looksFree(nowNs))
         {
             return isHeld(nowNs);
         }
@@ -99,8 +102,10 @@ public final class LeaderLease
         final long safeNs = Math.min(leaseNs, client.sessionTimeoutNs());
         // The reply may have come together with the end of its session.
         final long sessionId = client.sessionId();
-        held = null == lock || 0 == sessionId ? null : new Held(lock, sessionId, nowNs + safeNs - safeNs / DRIFT_PART);
+        final long trustNs = safeNs - safeNs / DRIFT_PART;
+        held = null == lock || 0 == sessionId ? null : new Held(lock, sessionId, nowNs + trustNs, askedNs + trustNs);
         dueNs = nowNs + Math.min(safeNs / RENEWALS, null == held ? MAX_RETRY_NS : Long.MAX_VALUE);
+        clientDueNs = askedNs + (dueNs - nowNs);
         lookDueNs = nowNs + LOOK_NS;
         hasBegun = true;
         return isHeld(nowNs + client.nanoClock().nanoTime() - askedNs);
@@ -142,7 +147,8 @@ public final class LeaderLease
     public boolean isHeld(final long nowNs)
     {
         final Held now = held;
-        return null != now && nowNs - now.endNs < 0 && now.sessionId == client.sessionId();
+        return null != now && nowNs - now.endNs < 0 &&
+            client.nanoClock().nanoTime() - now.clientEndNs < 0 && now.sessionId == client.sessionId();
     }
 
     /**

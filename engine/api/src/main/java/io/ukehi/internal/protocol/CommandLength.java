@@ -1,6 +1,6 @@
 package io.ukehi.internal.protocol;
 
-/** The limit for a command, a query or a reply, in bytes. */
+/** The limit for a command or a reply, in bytes. */
 public final class CommandLength
 {
     /**

@@ -12,6 +12,7 @@ import io.ukehi.codecs.relay.DetachReason;
 import io.ukehi.codecs.relay.QueryOutcome;
 import io.ukehi.codecs.relay.ReadLevel;
 import io.ukehi.internal.os.DirectBuffers;
+import io.ukehi.internal.protocol.QueryLength;
 import io.ukehi.once.Sender;
 import io.ukehi.raft.ReadConsistency;
 import org.agrona.BitUtil;
@@ -32,6 +33,7 @@ import java.util.TreeMap;
  */
 final class Attachment implements ReplyListener, QueryListener
 {
+    private static final String QUERY_TOO_LONG = "the query is longer than the cluster allows: " + QueryLength.RULE;
     /** Each answer may have to wait in the relay's memory. */
     private static final int MAX_QUERIES = 64;
     private static final long NO_ID = -1;
@@ -193,7 +195,7 @@ final class Attachment implements ReplyListener, QueryListener
         }
         else if (UkehiClient.MESSAGE_TOO_LARGE == result)
         {
-            program.answer(id, QueryOutcome.FAILED, "the query is longer than the cluster allows");
+            program.answer(id, QueryOutcome.FAILED, QUERY_TOO_LONG);
         }
         else if (nowNs - queryDeadlineNs >= 0)
         {
@@ -238,7 +240,7 @@ final class Attachment implements ReplyListener, QueryListener
             case ANSWERED -> program.answer(id, QueryOutcome.ANSWERED, index, buffer, offset, length);
             case FAILED -> program.answer(id, QueryOutcome.FAILED, 0, buffer, offset, length);
             case REJECTED_TOO_LARGE ->
-                program.answer(id, QueryOutcome.FAILED, "the query is longer than the cluster allows");
+                program.answer(id, QueryOutcome.FAILED, QUERY_TOO_LONG);
             case REJECTED_UNSUPPORTED ->
                 program.answer(id, QueryOutcome.FAILED, "the state machine answers no queries");
             default -> program.answer(id, QueryOutcome.TRY_AGAIN, null);

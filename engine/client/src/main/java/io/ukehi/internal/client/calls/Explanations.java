@@ -9,6 +9,7 @@ import io.ukehi.internal.client.cycle.ClientCore;
 import io.ukehi.internal.client.leader.MemberReport;
 import io.ukehi.internal.client.session.HeldName;
 import io.ukehi.internal.client.session.Session;
+import io.ukehi.internal.protocol.QueryLength;
 
 /** Says why a call fails, from the present state of the client. Owned by the thread that uses the client. */
 public final class Explanations
@@ -166,13 +167,21 @@ public final class Explanations
         return exceptions.queryRejected(code, "the query is refused: " + explain(code));
     }
 
+    RuntimeException queryTooLong(final int length)
+    {
+        final int limit = core.maxSentQueryLength();
+        return exceptions.queryRejected(QueryCode.REJECTED_TOO_LARGE, "the query is refused: it has " + length +
+            " bytes, and " + (length > QueryLength.MAX || length <= limit ? QueryLength.RULE :
+            "this client's streams carry queries of at most " + limit + " bytes: split it, or raise " +
+            "ukehi.client.max.command.length or ukehi.client.term.length") + " (REJECTED_TOO_LARGE)");
+    }
+
     private static String explain(final QueryCode code)
     {
         return switch (code)
         {
             case REJECTED_NOT_LEADER, REJECTED_NO_LEADER -> "no leader was confirmed by a majority of the members";
             case REJECTED_BACK_PRESSURED -> "too many queries are waiting at the member";
-            case REJECTED_TOO_LARGE -> "it is longer than the limit for queries";
             case REJECTED_RECOVERING -> "the member is still replaying its log";
             case REJECTED_TOO_STALE -> "the member cannot confirm that its state is recent enough";
             case REJECTED_UNSUPPORTED -> "the cluster's state machine answers no queries";

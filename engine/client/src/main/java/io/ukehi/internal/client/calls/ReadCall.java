@@ -86,7 +86,7 @@ final class ReadCall extends ClientCall
             id = result;
             dueNs = nowNs + tryNs;
         }
-        return ResultCodes.MESSAGE_TOO_LARGE == result && end(explain.refused(QueryCode.REJECTED_TOO_LARGE));
+        return ResultCodes.MESSAGE_TOO_LARGE == result && end(explain.queryTooLong(length));
     }
 
     /** The member that was asked may have ended. */
@@ -116,7 +116,7 @@ final class ReadCall extends ClientCall
         else if (QueryCode.REJECTED_TOO_LARGE == code || QueryCode.REJECTED_UNSUPPORTED == code)
         {
             // No other member could answer the query either, now or later.
-            end(explain.refused(code));
+            end(QueryCode.REJECTED_TOO_LARGE == code ? explain.queryTooLong(length) : explain.refused(code));
         }
         refusal = code;
         // A member that has refused would only refuse again at once.

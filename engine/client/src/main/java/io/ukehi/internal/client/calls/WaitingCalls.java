@@ -395,13 +395,13 @@ public final class WaitingCalls<L> implements OutcomeSink
     /** Without a listener for other commands that end meanwhile, none may be outstanding. */
     private void begin(final MutableDirectBuffer into, final L listener)
     {
-        if (!core.claim())
+        if (!core.turns().claim())
         {
             throw new IllegalStateException("a listener must not call a method of the client that polls or waits");
         }
         if (null == listener && session.outstandingCount() > 0)
         {
-            core.release();
+            core.turns().release();
             throw new IllegalStateException("commands are outstanding, and no listener would receive their outcomes");
         }
         unhandled.onCall();
@@ -431,6 +431,6 @@ public final class WaitingCalls<L> implements OutcomeSink
         others = null;
         toSink.apply(null);
         idleStrategy.reset();
-        core.release();
+        core.turns().release();
     }
 }

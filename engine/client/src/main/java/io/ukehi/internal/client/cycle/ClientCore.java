@@ -20,6 +20,7 @@ import io.ukehi.internal.client.ClientSettings;
 import io.ukehi.internal.client.Listeners;
 import io.ukehi.internal.client.OutcomeSink;
 import io.ukehi.internal.client.ResultCodes;
+import io.ukehi.internal.client.Turns;
 import io.ukehi.internal.client.leader.LeaderLink;
 import io.ukehi.internal.client.leader.MemberClusters;
 import io.ukehi.internal.client.leader.MemberReport;
@@ -44,7 +45,6 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongPredicate;
 
 /**
@@ -79,13 +79,13 @@ public final class ClientCore implements ResponseHandler, MemberClusters.Listene
     private final OperatorRequests operatorRequests;
     private final CompiledApart readPort = new CompiledApart(nowNs -> readPort());
     private final CompiledApart runParts = new CompiledApart(this::doWork);
-    /** The thread that polls or waits; null while none does. */
-    private final AtomicReference<Thread> user = new AtomicReference<>();
+    private final Turns turns = new Turns("waits for an answer with this client, or is in another of its calls: " +
+        "share an AsyncClient, connect a client for each thread, or let threads take turns with a lock");
     private int maxCommandLength = Integer.MAX_VALUE - RequestPublisher.COMMAND_OVERHEAD;
     private int groupCount = -1;
     private long committedNs;
     private boolean isClosed;
-    private boolean isCloseAsked;
+    private volatile boolean isCloseAsked;
 
     /** Whether the client needs a session, which costs the cluster entries in its log. */
     private boolean isSessionWanted;
@@ -120,7 +120,7 @@ public final class ClientCore implements ResponseHandler, MemberClusters.Listene
             pushes = new PushSubscriptions(
                 (id, source, position, credit, bytes) ->
                     leader.isFound() && requests.subscribe(leader.member(), id, source, position, credit, bytes),
-                settings.keepAliveTimeoutNs(), listeners::keep);
+                settings.keepAliveTimeoutNs(), listeners::keep, turns);
             pushes.explainNoLeaderWith(memberReport::obstacles);
             hasMessagesUpTo = pushes::hasReceived;
         }
@@ -132,37 +132,10 @@ public final class ClientCore implements ResponseHandler, MemberClusters.Listene
         }
     }
 
-    /**
-     * This thread is going to poll or wait; to be followed by {@link #release}.
-     *
-     * @return false if it does so already.
-     * @throws IllegalStateException if another thread does.
-     */
-    public boolean claim()
+    /** The program's threads take a turn for each call. */
+    public Turns turns()
     {
-        return null == refuseOther(user.compareAndExchange(null, Thread.currentThread()));
-    }
-
-    public void release()
-    {
-        user.setRelease(null);
-    }
-
-    /** Throws if another thread polls or waits. */
-    public void checkThread()
-    {
-        refuseOther(user.get());
-    }
-
-    private static Thread refuseOther(final Thread thread)
-    {
-        if (null != thread && Thread.currentThread() != thread)
-        {
-            throw new IllegalStateException("thread " + thread.getName() + " waits for an answer with this client, " +
-                "or polls it: share an AsyncClient, connect a client for each thread, or let threads take turns with " +
-                "a lock");
-        }
-        return thread;
+        return turns;
     }
 
     public long offer(final CommandHead head, final DirectBuffer buffer, final int offset, final int length)
@@ -397,6 +370,13 @@ public final class ClientCore implements ResponseHandler, MemberClusters.Listene
         return count;
     }
 
+    /** Any thread: the client closes at the end of its present or next poll. */
+    public void askToClose()
+    {
+        isCloseAsked = true;
+        wake();
+    }
+
     /** If a listener calls this, it takes effect at the end of the poll. */
     public void close()
     {
@@ -448,6 +428,12 @@ public final class ClientCore implements ResponseHandler, MemberClusters.Listene
     public long committedNs()
     {
         return committedNs;
+    }
+
+    /** As {@link Queries#maxSentLength()}. */
+    public int maxSentQueryLength()
+    {
+        return queries.maxSentLength();
     }
 
     /** As {@link Queries#forget}. */

@@ -4,6 +4,7 @@ import io.ukehi.codecs.client.PushRecordDecoder;
 import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.codecs.client.StreamDataDecoder;
+import io.ukehi.internal.client.Turns;
 import io.ukehi.push.Position;
 import io.ukehi.push.PushListener;
 import io.ukehi.push.PushSubscription;
@@ -38,6 +39,7 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
     Supplier<String> noLeaderText = () -> "";
     private final PushListener listener;
     private final Consumer<Throwable> failures;
+    private final Turns turns;
     private final StreamReceiver receiver;
     private final UnsafeBuffer source;
     private final StreamReceiver.Requests link;
@@ -63,7 +65,7 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
     /** How often the client had found a leader when this subscribed; 0 if it has no leader now. */
     private long connects;
     private long sessionId;
-    private boolean isClosed;
+    private volatile boolean isClosed;
 
     /**
      * @param ordinal  of the subscription at this client; no two have the same.
@@ -82,8 +84,10 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
         final StreamReceiver.Requests link,
         final long intervalNs,
         final PushListener listener,
-        final Consumer<Throwable> failures)
+        final Consumer<Throwable> failures,
+        final Turns turns)
     {
+        this.turns = turns;
         this.listener = listener;
         this.failures = failures;
         this.link = link;
@@ -316,8 +320,15 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
         if (!isClosed)
         {
             isClosed = true;
-            receiver.end();
+            // If another thread is in the client, its next poll does this.
+            turns.tryClose(this::end);
         }
+    }
+
+    /** Tells the leader, unless that was done. */
+    void end()
+    {
+        receiver.end();
     }
 
     /** While it is paused, the receiver grants no further credit. Messages that are in flight still arrive. */

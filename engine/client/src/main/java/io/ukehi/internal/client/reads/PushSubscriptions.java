@@ -1,6 +1,7 @@
 package io.ukehi.internal.client.reads;
 
 import io.ukehi.codecs.client.StreamDataDecoder;
+import io.ukehi.internal.client.Turns;
 import io.ukehi.internal.protocol.PushRequest;
 import io.ukehi.push.Position;
 import io.ukehi.push.PushListener;
@@ -19,6 +20,7 @@ public final class PushSubscriptions
     private final StreamReceiver.Requests link;
     private final long intervalNs;
     private final Consumer<Throwable> failures;
+    private final Turns turns;
     private Supplier<String> noLeaderText = () -> "";
     private PushReceiver ofSession;
     private int lastOrdinal;
@@ -28,10 +30,15 @@ public final class PushSubscriptions
      * @param link       to the present leader; false while there is none.
      * @param intervalNs between two requests to a leader that sends nothing; at least a second.
      * @param failures   receives what listeners throw.
+     * @param turns      of the client, because any thread may close a subscription.
      */
     public PushSubscriptions(
-        final StreamReceiver.Requests link, final long intervalNs, final Consumer<Throwable> failures)
+        final StreamReceiver.Requests link,
+        final long intervalNs,
+        final Consumer<Throwable> failures,
+        final Turns turns)
     {
+        this.turns = turns;
         this.link = link;
         this.intervalNs = Math.max(MIN_INTERVAL_NS, intervalNs);
         this.failures = failures;
@@ -84,7 +91,7 @@ public final class PushSubscriptions
         final PushListener listener)
     {
         final PushReceiver receiver = new PushReceiver(
-            ++lastOrdinal, kind, id, from, filterOffset, filter, link, intervalNs, listener, failures);
+            ++lastOrdinal, kind, id, from, filterOffset, filter, link, intervalNs, listener, failures, turns);
         receiver.noLeaderText = noLeaderText;
         receivers.add(receiver);
         return receiver;
@@ -105,7 +112,7 @@ public final class PushSubscriptions
             final PushReceiver receiver = receivers.get(i);
             if (receiver.isClosed())
             {
-                receivers.remove(i);
+                receivers.remove(i).end();
             }
             else
             {

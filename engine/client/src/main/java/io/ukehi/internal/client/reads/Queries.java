@@ -40,6 +40,7 @@ public final class Queries
     private final OutstandingQueries outstanding;
     private long lastCorrelationId;
     private Member nextMember;
+    private int maxSentLength;
 
     public Queries(
         final ClientSettings settings,
@@ -129,9 +130,15 @@ public final class Queries
             return ResultCodes.NOT_CONNECTED;
         }
         // To send what the member would not even assemble would only hold up the connection.
-        final int limit = Math.min(Math.max(Envelope.MAX_QUERY_LENGTH, member.maxCommandLength),
+        maxSentLength = Math.min(Math.max(Envelope.MAX_QUERY_LENGTH, member.maxCommandLength),
             member.maxMessageLength() - RequestPublisher.QUERY_OFFSET);
-        return length > limit ? ResultCodes.MESSAGE_TOO_LARGE : 0;
+        return length > maxSentLength ? ResultCodes.MESSAGE_TOO_LARGE : 0;
+    }
+
+    /** The longest query that could be sent to the member that was chosen last. The member's own limit may be lower. */
+    public int maxSentLength()
+    {
+        return maxSentLength;
     }
 
     /** A member has answered. */
