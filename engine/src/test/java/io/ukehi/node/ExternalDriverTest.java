@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.aeron.Aeron;
 import io.aeron.driver.MediaDriver;
 import io.ukehi.Child;
+import io.ukehi.cli.UkehiTool;
 import io.ukehi.client.AsyncClient;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.ClientTimeoutException;
@@ -235,6 +236,9 @@ class ExternalDriverTest
             final String refusal = assertThrows(LaunchException.class,
                 () -> UkehiNode.launch(context(name, directory.resolve("b")).clusterId(2)).close()).getMessage();
             assertTrue(refusal.contains(remedy), refusal);
+            final String ofRelay = Child.run(1, Jvm.brief().program(
+                UkehiTool.class, "relay", "--sender", "a", "--external-driver", "--aeron-dir", name, "-e", "1=ipc"));
+            assertTrue(ofRelay.contains(remedy), ofRelay);
             for (final ClientContext context : List.of(new ClientContext(), new ClientContext().embeddedDriver(false)))
             {
                 errors.clear();

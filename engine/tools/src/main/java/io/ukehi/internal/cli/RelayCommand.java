@@ -8,6 +8,7 @@ import io.aeron.driver.ThreadingMode;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.SenderException;
 import io.ukehi.internal.aeron.driver.DriverLaunch;
+import io.ukehi.internal.aeron.driver.DriverPath;
 import io.ukehi.internal.aeron.driver.DriverThreads;
 import io.ukehi.internal.aeron.driver.EmbeddedDriver;
 import io.ukehi.internal.aeron.driver.NamedDirectory;
@@ -102,6 +103,10 @@ final class RelayCommand implements Callable<Integer>
             Relay relay = new Relay(
                 aeron, null == driver ? () -> 0 : driver.sharedAgentInvoker()::invoke, settings, signal::isAsked))
         {
+            if (isDriverExternal)
+            {
+                DriverPath.check(aeron, "--aeron-dir");
+            }
             log("reads stream " + streamId + " and writes stream " + (streamId + 1) + " in " + name);
             relay.run();
             return 0;

@@ -176,7 +176,7 @@ public final class NodeDriver implements AutoCloseable
         conductor = new SteadyInvoker(aeron.conductorAgentInvoker(), this::onClientError, () -> {});
         if (settings.isExternal())
         {
-            DriverPath.check(aeron);
+            DriverPath.check(aeron, "ukehi.aeron.dir");
             claimed = null == claim ? null : claim.take(aeron, conductor);
         }
         // A client looks for these counters as soon as the member listens.

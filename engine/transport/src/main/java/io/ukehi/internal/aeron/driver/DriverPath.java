@@ -46,9 +46,10 @@ public final class DriverPath
     /**
      * Opens a stream that nobody reads, and waits for the driver to do so.
      *
+     * @param setting names the directory.
      * @throws NetworkException if the paths differ.
      */
-    public static void check(final Aeron aeron)
+    public static void check(final Aeron aeron, final String setting)
     {
         try
         {
@@ -62,7 +63,7 @@ public final class DriverPath
         catch (final AeronException ex)
         {
             final String problem = explain(ex, aeron.context().aeronDirectoryName());
-            throw null == problem ? ex : new NetworkException(problem + " (ukehi.aeron.dir)", ex);
+            throw null == problem ? ex : new NetworkException(problem + " (" + setting + ")", ex);
         }
     }
 }
