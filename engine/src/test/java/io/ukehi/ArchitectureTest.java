@@ -338,8 +338,8 @@ class ArchitectureTest
         // A pool's thread allocates memory for the state machine. What the state machine does cannot depend on it.
         noClasses().that().resideOutsideOfPackages(THREADED).and().doNotBelongToAnyOf(ErrorPrinter.class)
             .and().haveNameNotMatching(".*\\.table\\.ChunksAhead.*")
-            // It converts the futures of a client.
-            .and().doNotHaveFullyQualifiedName("io.ukehi.typed.TypedClient")
+            // They convert the futures of a client.
+            .and().haveNameNotMatching("io\\.ukehi\\.typed\\.(TypedClient|ConvertedCall)")
             // It waits for a process.
             .and().doNotHaveFullyQualifiedName("io.ukehi.testkit.OtherJvm")
             .should().callMethodWhere(describe("a thread's method is called, other than to ask who calls",
