@@ -120,7 +120,7 @@ class ArchitectureTest
         "internal.thread,       '', 'agrona'",
         "internal.shm,          'internal.thread', 'agrona'",
         "internal.tcp,          '', 'agrona'",
-        "internal.security,     'statemachine internal.tcp', 'agrona tls'",
+        "internal.security,     'statemachine internal.tcp internal.thread', 'agrona tls'",
         "internal.connection,   'codecs.client', 'agrona'",
         "internal.aeron,        'statemachine internal.security internal.connection internal.tcp internal.events " +
             "internal.report internal.thread internal.shm', 'agrona aeron'",
@@ -134,7 +134,8 @@ class ArchitectureTest
         "internal.service,      'raft statemachine internal.connection internal.raft internal.consensus " +
             "internal.statemachine internal.checks internal.replica internal.transport internal.timing " +
             "codecs.client', 'agrona'",
-        "internal.http,         'metrics codecs.client internal.tcp internal.timing', 'httpserver'",
+        "internal.http,         'metrics codecs.client internal.tcp internal.timing internal.thread', " +
+            "'agrona httpserver'",
         "metrics,               '', ''",
         "node,                  'fencing log metrics raft statemachine client internal codecs', 'agrona aeron'",
         "internal.table,        'statemachine', 'agrona'",
@@ -154,7 +155,7 @@ class ArchitectureTest
         "internal.cli.load,     'client codecs.client kv raft statemachine tap internal', 'agrona histogram json " +
             "management picocli'",
         "internal.cli.trial,    'check client codecs.client kv log raft statemachine tap internal', 'agrona histogram'",
-        "internal.relay,        'client once raft codecs.client codecs.relay', 'agrona aeron'",
+        "internal.relay,        'client once raft codecs.client codecs.relay internal.thread', 'agrona aeron'",
         "cli,                   'internal.cli', ''",
         "codecs,                '', 'agrona'",
     })

@@ -107,6 +107,7 @@ class RelayTest
         /** A test holds this lock to pause the relay. */
         private final ReentrantLock cycle = new ReentrantLock(true);
         private volatile boolean isStopAsked;
+        private volatile Error error;
 
         Running(final int streamId)
         {
@@ -125,7 +126,7 @@ class RelayTest
                     running.run();
                     end.complete(null);
                 }
-                catch (final RuntimeException ex)
+                catch (final RuntimeException | Error ex)
                 {
                     end.completeExceptionally(ex);
                 }
@@ -137,6 +138,10 @@ class RelayTest
         {
             cycle.lock();
             cycle.unlock();
+            if (null != error)
+            {
+                throw error;
+            }
             return 0;
         }
 
@@ -383,6 +388,15 @@ class RelayTest
         program.expect("1 APPLIED one", "resumed 1");
         relay.close();
         program.expect("RELAY_STOPS 0");
+    }
+
+    @Test
+    void shouldTellTheProgramWhenAnErrorEndsTheRelay()
+    {
+        final RelayProgram program = attach(0, "resumed 0");
+        relay.error = new OutOfMemoryError("of a test");
+        program.expect("RELAY_STOPS 0");
+        assertEquals(relay.error, assertThrows(CompletionException.class, relay.end::join).getCause());
     }
 
     @Test

@@ -10,7 +10,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
@@ -99,9 +98,10 @@ public final class HttpEndpoint implements AutoCloseable
             hasOwnPort ? new InetSocketAddress(InetAddress.getLoopbackAddress(), 0) : listenAddress,
             LIMITS.httpServerConnections());
         final AtomicInteger number = new AtomicInteger();
+        final ThreadGroup group = Thread.currentThread().getThreadGroup();
         final ThreadFactory threads = runnable ->
         {
-            final Thread thread = new Thread(runnable, name + "-" + number.incrementAndGet());
+            final Thread thread = new Thread(group, runnable, name + "-" + number.incrementAndGet());
             thread.setDaemon(true);
             return thread;
         };
@@ -117,8 +117,8 @@ public final class HttpEndpoint implements AutoCloseable
         server.createContext("/", this::handle);
         try
         {
-            // The server's own thread is a daemon if the starting thread is one.
-            CompletableFuture.runAsync(server::start, workers).join();
+            new DispatcherGroup(name, errors::accept).start(server);
+            workers.prestartCoreThread();
             deadlines.prestartCoreThread();
             port = hasOwnPort ? new TcpPort(address, threads, null, server.getAddress()) : null;
         }

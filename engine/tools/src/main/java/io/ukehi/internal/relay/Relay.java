@@ -9,6 +9,7 @@ import io.ukehi.client.TwoClustersException;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.client.UkehiClientException;
 import io.ukehi.codecs.relay.DetachReason;
+import io.ukehi.internal.thread.ThreadGuard;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.IdleStrategy;
 
@@ -46,6 +47,9 @@ public final class Relay implements AutoCloseable
     private final BooleanSupplier isStopAsked;
     private final StreamClaim claim;
     private final Programs programs;
+    private final ThreadGuard guard;
+    private final Runnable tellFailure = this::tellFailure;
+    private Throwable failure;
 
     /** Ends the client's wait for the cluster. */
     private static final class StopAsked extends RuntimeException
@@ -64,6 +68,7 @@ public final class Relay implements AutoCloseable
         this.driver = driver;
         this.settings = settings;
         this.isStopAsked = isStopAsked;
+        guard = new ThreadGuard(error -> settings.log().accept("cannot tell the programs of its end: " + error));
         claim = new StreamClaim(aeron, settings.streamId());
         programs = new Programs(aeron, settings);
     }
@@ -87,13 +92,19 @@ public final class Relay implements AutoCloseable
         {
             end(DetachReason.RELAY_STOPS, "the relay was asked to stop");
         }
-        catch (final RuntimeException ex)
+        catch (final Throwable thrown)
         {
-            final boolean isOvertaken = ex instanceof SenderException lost && null != lost.successor();
-            end(isOvertaken ? DetachReason.OTHER_SENDER : DetachReason.RELAY_STOPS, "the relay ends: " +
-                ex.getMessage());
-            throw ex;
+            failure = thrown;
+            guard.complete(tellFailure);
+            throw thrown;
         }
+    }
+
+    private void tellFailure()
+    {
+        final boolean isOvertaken = failure instanceof SenderException lost && null != lost.successor();
+        end(isOvertaken ? DetachReason.OTHER_SENDER : DetachReason.RELAY_STOPS,
+            "the relay ends: " + (failure instanceof Error ? failure.toString() : failure.getMessage()));
     }
 
     private void end(final DetachReason reason, final String text)

@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.HOURS;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.ukehi.internal.thread.ThreadGuard;
 import io.ukehi.statemachine.ClientIdentity;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -71,6 +72,7 @@ public final class Keyring implements AutoCloseable
     private final Path directory;
     private final int partnerLimit;
     private final ErrorHandler errors;
+    private final ThreadGuard guard;
     private final Map<Long, Partner> partners = new ConcurrentHashMap<>();
     private final Set<String> recentWarnings = ConcurrentHashMap.newKeySet();
     /** Who loses which rights in the present look at all partners. Under the lock. */
@@ -92,6 +94,7 @@ public final class Keyring implements AutoCloseable
         this.partnerLimit = partnerLimit;
         this.renewalNs = renewalNs;
         this.errors = errors;
+        guard = new ThreadGuard(errors);
         credentials = Credentials.load(directory, isMember());
         final ThreadFactory threads = Thread.ofPlatform().name("ukehi-keys-", 1).daemon().factory();
         // A member keeps one thread, so that it can renew its keys when the machine gives it no more.
@@ -134,10 +137,10 @@ public final class Keyring implements AutoCloseable
             {
                 task.run();
             }
-            catch (final RuntimeException ex)
+            catch (final Throwable thrown)
             {
                 // Otherwise the task would never run again.
-                errors.onError(ex);
+                guard.report(thrown);
             }
         }, 0, seconds, SECONDS);
     }

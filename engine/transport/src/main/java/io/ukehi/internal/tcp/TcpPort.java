@@ -169,9 +169,9 @@ public final class TcpPort implements AutoCloseable
                     handshakes.doWork(waiting, nowNs);
                 }
             }
-            catch (final IOException | RuntimeException | OutOfMemoryError ignore)
+            catch (final IOException | RuntimeException | Error ignore)
             {
-                // A lack of threads or descriptors passes. The loop goes on, because nothing would restart it.
+                // A lack of threads, descriptors or heap passes. The loop goes on, because nothing would restart it.
                 LockSupport.parkNanos(ERROR_PAUSE_NS);
             }
         }

@@ -95,6 +95,10 @@ public final class UkehiMetrics implements MeterBinder, AutoCloseable
             System.getLogger(UkehiMetrics.class.getName())
                 .log(System.Logger.Level.WARNING, "Micrometer has refused a metric of Ukehi", ex);
         }
+        catch (final OutOfMemoryError ignore)
+        {
+            // The executor would never run this task again, and the next update may find room.
+        }
     }
 
     synchronized void update()

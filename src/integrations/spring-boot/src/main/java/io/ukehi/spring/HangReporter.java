@@ -29,7 +29,19 @@ final class HangReporter implements DisposableBean, ApplicationListener<Availabi
     {
         this.isDead = isDead;
         this.publisher = publisher;
-        thread.scheduleWithFixedDelay(this::look, interval.toNanos(), interval.toNanos(), TimeUnit.NANOSECONDS);
+        thread.scheduleWithFixedDelay(this::tryToLook, interval.toNanos(), interval.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    private void tryToLook()
+    {
+        try
+        {
+            look();
+        }
+        catch (final OutOfMemoryError ignore)
+        {
+            // The executor would never run this task again, and the next look may find room.
+        }
     }
 
     /** It repeats its report, because Spring Boot declares a program live when that has started. */

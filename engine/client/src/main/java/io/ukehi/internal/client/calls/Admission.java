@@ -126,7 +126,7 @@ public final class Admission
         close();
     }
 
-    /** Null unless the client was aborted. */
+    /** Null unless the client was aborted, or has failed. */
     Throwable abortCause()
     {
         return abortCause;

@@ -23,6 +23,9 @@ abstract sealed class AsyncCall<T>
     final boolean hasOwnTimeout;
     /** Rises with each call that the client's thread takes. */
     long serial;
+    /** The neighbours in {@link OpenCalls}. */
+    AsyncCall<?> older;
+    AsyncCall<?> newer;
     /** Null after the end. */
     CompletableFuture<T> future = new CompletableFuture<>();
 

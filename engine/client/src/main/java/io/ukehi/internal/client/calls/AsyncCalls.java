@@ -66,6 +66,9 @@ public final class AsyncCalls implements OutcomeSink
     private final NavigableSet<AsyncCall<?>> timed = new TreeSet<>((one, other) ->
         one.rules.deadlineNs == other.rules.deadlineNs ?
         Long.compare(one.serial, other.serial) : Long.signum(one.rules.deadlineNs - other.rules.deadlineNs));
+    private final OpenCalls open = new OpenCalls();
+    /** The command that the session is taking. If an error comes meanwhile, the session may still send it. */
+    private Command<?> offered;
     private long serial;
 
     public AsyncCalls(final Admission admission, final Ends ends)
@@ -126,13 +129,16 @@ public final class AsyncCalls implements OutcomeSink
     private int takeAdmitted()
     {
         int count = 0;
-        for (MessageFeed feed = admission.feeds.poll(); null != feed; feed = admission.feeds.poll(), count++)
+        for (MessageFeed feed = admission.feeds.peek(); null != feed; feed = admission.feeds.peek(), count++)
         {
             feed.start(core.pushes(), clock.nanoTime());
             feeds.add(feed);
+            // Only now, so that an error leaves it where abandon() finds it.
+            admission.feeds.remove();
         }
         for (AsyncCall<?> call = admission.calls.poll(); null != call; call = admission.calls.poll(), count++)
         {
+            open.add(call);
             call.serial = serial++;
             call.rules.start(core, explain);
             if (call.hasOwnTimeout)
@@ -212,7 +218,10 @@ public final class AsyncCalls implements OutcomeSink
         {
             return end(command, null, gap);
         }
-        if (advance(command, nowNs))
+        offered = command;
+        final boolean hasFailed = advance(command, nowNs);
+        offered = null;
+        if (hasFailed)
         {
             return true;
         }
@@ -306,24 +315,30 @@ public final class AsyncCalls implements OutcomeSink
         end(query, query.result.map(index, memberId, bytes), null);
     }
 
-    /** Ends all calls and subscriptions, after the admission is closed. The cause is null unless the client failed. */
+    /**
+     * Ends all calls and subscriptions, after the admission is closed. May be repeated after an error.
+     *
+     * @param cause null unless the client has failed.
+     */
     public void abandon(final Throwable cause)
     {
-        while (!sent.isEmpty())
+        for (AsyncCall<?> call = admission.calls.poll(); null != call; call = admission.calls.poll())
         {
-            final Command<?> first = sent.firstEntry().getValue();
-            end(first, null, admission.exceptions.unknown(
-                first.call.id, "the client was closed before the reply came").initCause(cause));
+            open.add(call);
+            call.serial = serial++;
         }
         final Throwable closed = admission.exceptions.general("the client is closed; nothing was applied", cause);
-        List.copyOf(unsent).forEach(command -> end(command, null, closed));
-        nameWaits.forEach(wait -> end(wait, null, closed));
-        active.forEach(query -> end(query, null, closed));
-        ready.forEach(query -> end(query, null, closed));
-        admission.calls.forEach(call -> end(call, null, closed));
-        admission.calls.clear();
-        feeds.addAll(admission.feeds);
+        for (final AsyncCall<?> call : open.list())
+        {
+            if (call instanceof Command<?> command)
+            {
+                end(command, null, command.call.isSent() || command == offered ? admission.exceptions.unknown(
+                    command.call.id, "the client was closed before the reply came").initCause(cause) : closed);
+            }
+        }
+        open.list().forEach(call -> end(call, null, closed));
         feeds.forEach(feed -> feed.subscription.stop(cause));
+        admission.feeds.forEach(feed -> feed.subscription.stop(cause));
     }
 
     /** Ends a call with a failure, or else with its result, unless it has ended. Returns true. */
@@ -336,25 +351,27 @@ public final class AsyncCalls implements OutcomeSink
         }
         final Runnable completion =
             null == failure ? () -> future.complete(result) : () -> future.completeExceptionally(failure);
+        // First, so that the call stays open if the heap has no room for this.
+        ends.onEnd(
+            call.length, call instanceof Command<T> command ? NumberedCalls.handling(command, completion) : completion);
         call.future = null;
+        open.remove(call);
         if (call.hasOwnTimeout)
         {
             timed.remove(call);
         }
         if (call instanceof Command<T> command)
         {
-            onEnded(command, completion);
-            return true;
+            onEnded(command);
         }
-        if (call instanceof Query<?> query)
+        else if (call instanceof Query<?> query)
         {
             query.call.drop();
         }
-        ends.onEnd(call.length, completion);
         return true;
     }
 
-    private void onEnded(final Command<?> command, final Runnable completion)
+    private void onEnded(final Command<?> command)
     {
         command.call.drop();
         if (command.call.isSent())
@@ -366,7 +383,6 @@ public final class AsyncCalls implements OutcomeSink
             unsent.remove(command);
             numbered.onNotSent(command);
         }
-        ends.onEnd(command.length, NumberedCalls.handling(command, completion));
         if (null != command.waitingQueries)
         {
             command.waitingQueries.forEach(query -> place(query, command));

@@ -1,5 +1,8 @@
 package io.ukehi.internal.client.calls;
 
+import io.ukehi.internal.client.link.ClientErrors;
+import io.ukehi.internal.thread.ThreadGuard;
+
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -16,6 +19,8 @@ final class CallbackThreads
     private static final ThreadLocal<CallbackThreads> OWNER = new ThreadLocal<>();
 
     private final AtomicInteger platformCount = new AtomicInteger();
+    private final ThreadGuard guard = new ThreadGuard(ClientErrors::log);
+    private final Runnable own = () -> OWNER.set(this);
     private final int platformLimit;
     private final ThreadFactory virtualThreads;
 
@@ -37,14 +42,25 @@ final class CallbackThreads
         return this == OWNER.get();
     }
 
-    /** Returns null if the system gives no thread; the body then never runs. */
+    /** Returns null if the system gives no thread, or the heap is full; the body then never runs. */
     Thread start(final Runnable body)
     {
-        final Runnable owned = () ->
+        try
         {
-            OWNER.set(this);
-            body.run();
-        };
+            return startOwned(() ->
+            {
+                guard.complete(own);
+                body.run();
+            });
+        }
+        catch (final OutOfMemoryError ignore)
+        {
+            return null;
+        }
+    }
+
+    private Thread startOwned(final Runnable owned)
+    {
         try
         {
             if (platformCount.incrementAndGet() <= platformLimit)

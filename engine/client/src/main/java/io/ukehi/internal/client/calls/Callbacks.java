@@ -1,5 +1,6 @@
 package io.ukehi.internal.client.calls;
 
+import io.ukehi.internal.thread.ThreadGuard;
 import org.agrona.ErrorHandler;
 
 import java.util.Queue;
@@ -54,6 +55,10 @@ final class Callbacks
     private final IntConsumer room;
     private final long maxDelayNs;
     private final CallbackThreads threads;
+    /** Made in advance, like the next fields, so that no task is lost while the heap is full. */
+    private final ThreadGuard guard;
+    private final Runnable work = this::work;
+    private final Runnable help = this::help;
     /** Null before the first task, and until a thread could be started for it. */
     private Thread worker;
     private Task watched;
@@ -72,6 +77,7 @@ final class Callbacks
         this.newReport = newReport;
         this.room = room;
         this.threads = threads;
+        guard = new ThreadGuard(errors);
         maxDelayNs = Math.max(2 * MAX_STEP_NS, messageTimeoutNs / 2);
     }
 
@@ -81,7 +87,7 @@ final class Callbacks
         tasks.add(new Task(length, completion, watchedNs));
         if (null == worker)
         {
-            worker = threads.start(this::work);
+            worker = threads.start(work);
         }
     }
 
@@ -101,7 +107,7 @@ final class Callbacks
         if (null == worker)
         {
             checkedNs = nowNs;
-            worker = tasks.isEmpty() ? null : threads.start(this::work);
+            worker = tasks.isEmpty() ? null : threads.start(work);
             return;
         }
         final long stepNs = Math.min(nowNs - checkedNs, MAX_STEP_NS);
@@ -135,7 +141,7 @@ final class Callbacks
     private void replaceWorker(final Task blocked)
     {
         final StackTraceElement[] place = worker.getStackTrace();
-        final Thread successor = threads.start(this::work);
+        final Thread successor = threads.start(work);
         if (null == successor)
         {
             // If the worker has left meanwhile, its task still looks blocked, so the next check tries again too.
@@ -222,7 +228,7 @@ final class Callbacks
         if (!late.isEmpty() && isHelperStarting.compareAndSet(false, true))
         {
             helperCount.incrementAndGet();
-            if (null == threads.start(this::help))
+            if (null == threads.start(help))
             {
                 helperCount.decrementAndGet();
                 isHelperStarting.set(false);
@@ -261,14 +267,14 @@ final class Callbacks
     {
         if (Thread.currentThread().isVirtual())
         {
-            task.completion.run();
+            guard.complete(task.completion);
             free(task);
         }
         else
         {
             // Not before its turn, so that slow callbacks hold back the callers.
             free(task);
-            task.completion.run();
+            guard.complete(task.completion);
         }
     }
 

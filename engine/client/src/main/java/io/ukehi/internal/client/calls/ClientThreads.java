@@ -4,6 +4,7 @@ import io.ukehi.internal.client.ClientSettings;
 import io.ukehi.internal.client.cycle.ClientCore;
 import io.ukehi.internal.client.link.ClientErrors;
 import io.ukehi.internal.thread.ProcessHold;
+import io.ukehi.internal.thread.ThreadGuard;
 import org.agrona.ErrorHandler;
 
 import java.util.Queue;
@@ -35,6 +36,11 @@ public final class ClientThreads implements Runner
     private volatile ClientCore core;
     private Supplier<ClientCore> opener;
     private ProcessHold hold = ProcessHold.NONE;
+    private final ThreadGuard guard;
+    private final Runnable mark = this::markEnd;
+    private final Runnable[] lastSteps;
+    /** What has ended the client's thread; null if the client was closed or aborted. */
+    private Throwable failure;
 
     public ClientThreads(final ClientSettings settings, final Admission admission)
     {
@@ -44,6 +50,10 @@ public final class ClientThreads implements Runner
         callbacks = new Callbacks(errors, text -> admission.exceptions.general(text, null), admission::free,
             settings.messageTimeoutNs(), new CallbackThreads(CallbackThreads.MAX_PLATFORM_THREADS));
         calls = new AsyncCalls(admission, callbacks::add);
+        guard = new ThreadGuard(errors);
+        lastSteps = new Runnable[]{
+            mark, () -> calls.abandon(admission.abortCause()), this::closeCore, callbacks::finish,
+            this::awaitListeners, this::reportFailure, () -> hold.close()};
     }
 
     /** Runs a client that is open. Returns this. */
@@ -73,16 +83,17 @@ public final class ClientThreads implements Runner
 
     private void run()
     {
-        hold.shareWithThread();
-        final Throwable failure = work();
-        try
+        final Throwable thrown = work();
+        if (null == admission.abortCause())
         {
-            finish(failure);
+            failure = thrown;
         }
-        finally
+        else
         {
-            hold.close();
+            // The interrupt was meant for the wait for the media driver.
+            Thread.interrupted();
         }
+        guard.finish(thrown, mark, lastSteps);
     }
 
     /** Returns what has ended the client; null if it was closed. */
@@ -90,6 +101,7 @@ public final class ClientThreads implements Runner
     {
         try
         {
+            hold.shareWithThread();
             core = opener.get();
             calls.start(core);
             while (!admission.isClosed() && cycle())
@@ -116,31 +128,31 @@ public final class ClientThreads implements Runner
         return !core.isClosed() && !Thread.interrupted();
     }
 
-    private void finish(final Throwable failure)
+    private void markEnd()
     {
-        admission.close();
-        final Throwable cause = admission.abortCause();
-        if (null != cause)
+        if (null == failure)
         {
-            // The interrupt was meant for the wait for the media driver.
-            Thread.interrupted();
+            admission.close();
         }
-        calls.abandon(null == cause ? failure : cause);
-        try
+        else
         {
-            if (null != core)
-            {
-                core.close();
-            }
+            admission.abort(failure);
         }
-        finally
+    }
+
+    private void closeCore()
+    {
+        if (null != core)
         {
-            callbacks.finish();
-            awaitListeners();
+            core.close();
         }
-        if (null != failure && null == cause)
+    }
+
+    private void reportFailure()
+    {
+        if (null != failure)
         {
-            errors.onError(failure);
+            guard.report(failure);
         }
     }
 

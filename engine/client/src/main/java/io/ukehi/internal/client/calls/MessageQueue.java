@@ -1,5 +1,6 @@
 package io.ukehi.internal.client.calls;
 
+import io.ukehi.internal.thread.ThreadGuard;
 import io.ukehi.push.Position;
 import io.ukehi.push.PushSubscription;
 import org.agrona.ErrorHandler;
@@ -29,7 +30,8 @@ public final class MessageQueue implements PushSubscription
     private final CompletableFuture<Position> end = new CompletableFuture<>();
     private final int maxWaitingBytes;
     private final Runnable wakeClient;
-    private final ErrorHandler errors;
+    private final ThreadGuard guard;
+    private final Runnable finish = this::finish;
     private volatile Position position;
     private volatile String problem = "the client has not subscribed yet";
     private volatile boolean isClosed;
@@ -39,7 +41,7 @@ public final class MessageQueue implements PushSubscription
     {
         this.maxWaitingBytes = maxWaitingBytes;
         this.wakeClient = wakeClient;
-        this.errors = errors;
+        guard = new ThreadGuard(errors);
     }
 
     @Override
@@ -78,8 +80,9 @@ public final class MessageQueue implements PushSubscription
         if (!isClosed)
         {
             failure = cause;
-            isClosed = true;
+            // Before the flag, so that a call which has lacked memory can be repeated.
             addEnd();
+            isClosed = true;
             wakeClient.run();
         }
     }
@@ -155,7 +158,7 @@ public final class MessageQueue implements PushSubscription
     {
         if (isClosed || null == event.next)
         {
-            finish();
+            guard.complete(finish);
             return;
         }
         try
@@ -164,10 +167,9 @@ public final class MessageQueue implements PushSubscription
         }
         catch (final Throwable thrown)
         {
-            close();
-            failure = thrown;
-            finish();
-            errors.onError(thrown);
+            markFailed(thrown);
+            guard.complete(finish);
+            guard.report(thrown);
             return;
         }
         position = event.next;
@@ -176,6 +178,13 @@ public final class MessageQueue implements PushSubscription
         {
             wakeClient.run();
         }
+    }
+
+    private synchronized void markFailed(final Throwable thrown)
+    {
+        failure = thrown;
+        isClosed = true;
+        wakeClient.run();
     }
 
     private void finish()
