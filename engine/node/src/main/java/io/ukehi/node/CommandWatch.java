@@ -121,8 +121,21 @@ final class CommandWatch implements Agent
         }
         else if (!isTold && nowNs - sinceNs > LASTING_NS)
         {
-            isTold = true;
+            onLasting(nowNs);
+        }
+    }
+
+    private void onLasting(final long nowNs)
+    {
+        isTold = CycleStack.of(runner.get()).isInCommand();
+        if (isTold)
+        {
             report(nowNs, "has taken " + TimeUnit.NANOSECONDS.toSeconds(nowNs - sinceNs) + " s so far");
+        }
+        else
+        {
+            // The command has stopped the node, so no further cycle has come.
+            place = null;
         }
     }
 

@@ -8,14 +8,18 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * What the duty cycle was doing at one moment.
+ * What the duty cycle, or the thread of a listener, was doing at one moment.
  *
- * @param frames of the cycle, the innermost first; empty if no thread ran it.
+ * @param frames     of the cycle, the innermost first; empty if no thread ran it.
+ * @param isRunnable whether the JVM showed the thread as running. It does so for one that waits for a socket, too.
  */
-record CycleStack(List<StackTraceElement> frames)
+record CycleStack(List<StackTraceElement> frames, boolean isRunnable)
 {
     private static final Pattern OF_OTHERS =
         Pattern.compile("(java|javax|jdk|sun|io\\.ukehi|io\\.aeron|org\\.agrona)\\..*");
+    /** The innermost frames of a running thread that spins, or waits for the network. */
+    private static final Pattern WAITING = Pattern.compile(
+        "java\\.lang\\.Thread|sun\\.nio\\.ch\\.(Net|SocketDispatcher|DatagramChannelImpl|W?EPoll|KQueue)");
     private static final String SNAPSHOTS = "io.ukehi.internal.replica.ReplicaSnapshots";
 
     /** @param thread that runs the cycle; null if there is none. */
@@ -28,7 +32,20 @@ record CycleStack(List<StackTraceElement> frames)
         {
             end--;
         }
-        return new CycleStack(all.subList(0, end));
+        return new CycleStack(all.subList(0, end), null != thread && Thread.State.RUNNABLE == thread.getState());
+    }
+
+    /** All frames of a thread that runs no duty cycle. */
+    static CycleStack whole(final Thread thread)
+    {
+        return new CycleStack(List.of(thread.getStackTrace()), Thread.State.RUNNABLE == thread.getState());
+    }
+
+    /** Whether the thread computes, or has come to another place since an earlier moment. */
+    boolean hasMovedSince(final CycleStack earlier)
+    {
+        return !frames.equals(earlier.frames) ||
+            isRunnable && !frames.isEmpty() && !WAITING.matcher(frames.getFirst().getClassName()).matches();
     }
 
     /** Whether the state machine applies a command or a timer. */
@@ -48,6 +65,13 @@ record CycleStack(List<StackTraceElement> frames)
     boolean isInSnapshot()
     {
         return frames.stream().anyMatch(frame -> SNAPSHOTS.equals(frame.getClassName()));
+    }
+
+    /** Whether it loads a snapshot. */
+    boolean isLoading()
+    {
+        return frames.stream().anyMatch(frame -> SNAPSHOTS.equals(frame.getClassName()) &&
+            Set.of("beginLoad", "doLoad").contains(frame.getMethodName()));
     }
 
     /**

@@ -54,6 +54,7 @@ final class EmbeddedCommands
     private final long sessionId;
     private volatile int maxCommandLength;
     private final CommandListener listener;
+    private final NodeFutures newFutures;
     private final ErrorHandler errors;
     private Proposer proposer;
     private boolean wasLeading;
@@ -68,6 +69,7 @@ final class EmbeddedCommands
      *                         command.
      * @param maxCommandLength the longest command in bytes.
      * @param listener         called for commands without a future.
+     * @param newFutures       makes the futures of {@link #submit}.
      * @param errors           receives exceptions of the listener, which must not stop the node.
      */
     EmbeddedCommands(
@@ -75,8 +77,10 @@ final class EmbeddedCommands
         final int ringLength,
         final int maxCommandLength,
         final CommandListener listener,
+        final NodeFutures newFutures,
         final ErrorHandler errors)
     {
+        this.newFutures = newFutures;
         this.errors = errors;
         this.sessionId = sessionId;
         this.maxCommandLength = maxCommandLength;
@@ -140,7 +144,7 @@ final class EmbeddedCommands
         {
             return CompletableFuture.failedFuture(new RefusedCommandException(UkehiNode.CLOSED));
         }
-        final CompletableFuture<CommandResult> future = new CompletableFuture<>();
+        final CompletableFuture<CommandResult> future = newFutures.create();
         final long correlationId = nextCorrelationId.getAndIncrement();
         long result = UkehiNode.CLOSED;
         try
@@ -150,17 +154,29 @@ final class EmbeddedCommands
         }
         finally
         {
-            nextUnwritten.getAndIncrement();
-            if (result < 0)
-            {
-                futures.remove(correlationId);
-            }
+            endSubmit(correlationId, result);
         }
         if (result < 0)
         {
             future.completeExceptionally(new RefusedCommandException(result));
         }
         return future;
+    }
+
+    /** A refused command leaves the map before {@link #close()} can look for open futures. */
+    private void endSubmit(final long correlationId, final long result)
+    {
+        try
+        {
+            if (result < 0)
+            {
+                futures.remove(correlationId);
+            }
+        }
+        finally
+        {
+            nextUnwritten.getAndIncrement();
+        }
     }
 
     private long put(final long correlationId, final DirectBuffer buffer, final int offset, final int length)
@@ -224,14 +240,19 @@ final class EmbeddedCommands
         }
         if (0 != orphanedBelow && nowNs - orphanedNs >= OUTCOME_TIMEOUT_NS)
         {
-            for (final Map.Entry<Long, CompletableFuture<CommandResult>> open : futures.entrySet())
-            {
-                if (open.getKey() < orphanedBelow)
-                {
-                    open.getValue().complete(new CommandResult(CommandOutcome.UNKNOWN, 0, 0, new byte[0]));
-                }
-            }
+            endAsUnknown(orphanedBelow);
             orphanedBelow = 0;
+        }
+    }
+
+    private void endAsUnknown(final long belowId)
+    {
+        for (final Map.Entry<Long, CompletableFuture<CommandResult>> open : futures.entrySet())
+        {
+            if (open.getKey() < belowId)
+            {
+                open.getValue().complete(new CommandResult(CommandOutcome.UNKNOWN, 0, 0, new byte[0]));
+            }
         }
     }
 
@@ -285,12 +306,14 @@ final class EmbeddedCommands
         final int offset,
         final int length)
     {
-        final CompletableFuture<CommandResult> future = futures.isEmpty() ? null : futures.remove(correlationId);
+        final CompletableFuture<CommandResult> future = futures.isEmpty() ? null : futures.get(correlationId);
         if (null != future)
         {
             final byte[] bytes = new byte[length];
             reply.getBytes(offset, bytes);
             future.complete(new CommandResult(outcome, index, token, bytes));
+            // Only now, so that close() ends the future if the heap had no room for its result.
+            futures.remove(correlationId);
             return;
         }
         try
@@ -303,17 +326,36 @@ final class EmbeddedCommands
         }
     }
 
+    /** Accepts no more commands. Allocates nothing. */
+    void refuse()
+    {
+        isClosed = true;
+    }
+
     /**
-     * Duty-cycle thread, last: accepts no more commands, and ends those in the ring. Waits for threads that are just
-     * writing a command.
+     * Duty-cycle thread, last: accepts no more commands, and ends those in the ring and all open futures. Waits for
+     * threads that are just writing a command. May be repeated after an error.
      */
     void close()
     {
-        isClosed = true;
+        refuse();
         final long end = ring.producerPosition();
         while (ring.consumerPosition() < end)
         {
             poll((correlationId, buffer, offset, length) -> onClosed(correlationId), Integer.MAX_VALUE);
+            Thread.onSpinWait();
+        }
+        // Later ids belong to commands that are refused.
+        final long endId = nextCorrelationId.get();
+        awaitWriters();
+        // An error may have come between the replica's end of a command and the end of its future.
+        endAsUnknown(endId);
+    }
+
+    private void awaitWriters()
+    {
+        while (nextUnwritten.get() != nextCorrelationId.get())
+        {
             Thread.onSpinWait();
         }
     }
@@ -321,11 +363,8 @@ final class EmbeddedCommands
     /** Frees the ring after the duty cycle has ended. Waits for threads that are just trying to write a command. */
     synchronized void free()
     {
-        isClosed = true;
-        while (nextUnwritten.get() != nextCorrelationId.get())
-        {
-            Thread.onSpinWait();
-        }
+        refuse();
+        awaitWriters();
         DirectBuffers.free(ring.buffer());
     }
 

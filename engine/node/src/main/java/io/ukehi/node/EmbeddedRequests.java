@@ -35,11 +35,13 @@ final class EmbeddedRequests
     private final Map<Long, CompletableFuture<QueryResult>> queries = new ConcurrentHashMap<>();
     private final Set<CompletableFuture<AdminResult>> asked = ConcurrentHashMap.newKeySet();
     private final long sessionId;
+    private final NodeFutures newFutures;
     private volatile boolean isClosed;
 
     /** @param sessionId the session id that the embedding program has at the replica. */
-    EmbeddedRequests(final long sessionId)
+    EmbeddedRequests(final long sessionId, final NodeFutures newFutures)
     {
+        this.newFutures = newFutures;
         this.sessionId = sessionId;
     }
 
@@ -63,7 +65,7 @@ final class EmbeddedRequests
             return CompletableFuture.completedFuture(
                 refusal(isClosed ? QueryCode.REJECTED_NO_LEADER : QueryCode.REJECTED_BACK_PRESSURED));
         }
-        final CompletableFuture<QueryResult> future = new CompletableFuture<>();
+        final CompletableFuture<QueryResult> future = newFutures.create();
         final long id = nextId.getAndIncrement();
         queries.put(id, future);
         handOver((replica, admin) ->
@@ -87,14 +89,17 @@ final class EmbeddedRequests
     /** Any thread: the duty cycle makes a call of {@link NodeAdmin}, whose answer completes the future. */
     CompletableFuture<AdminResult> ask(final BiConsumer<NodeAdmin, NodeAdmin.Answer> request)
     {
-        final CompletableFuture<AdminResult> future = new CompletableFuture<>();
+        final CompletableFuture<AdminResult> future = newFutures.create();
         asked.add(future);
-        handOver((replica, admin) ->
-        {
-            request.accept(admin, (code, text) -> future.complete(new AdminResult(code, text)));
-            asked.remove(future);
-        });
+        handOver((replica, admin) -> request.accept(admin, (code, text) -> answer(future, code, text)));
         return future;
+    }
+
+    /** A request stays open until its future is complete, so that {@link #close()} ends it after an error. */
+    private void answer(final CompletableFuture<AdminResult> future, final AdminCode code, final String text)
+    {
+        future.complete(new AdminResult(code, text));
+        asked.remove(future);
     }
 
     private void handOver(final BiConsumer<Replica, NodeAdmin> request)
@@ -130,25 +135,31 @@ final class EmbeddedRequests
         final int offset,
         final int length)
     {
-        final CompletableFuture<QueryResult> future = queries.remove(id);
+        final CompletableFuture<QueryResult> future = queries.get(id);
         if (null != future)
         {
             future.complete(new QueryResult(code, index, bytes(reply, offset, length)));
+            queries.remove(id);
         }
     }
 
-    /** Ends all open requests without an answer. The duty cycle calls it last. */
-    void close()
+    /** Accepts no more requests. Allocates nothing. */
+    void refuse()
     {
         isClosed = true;
+    }
+
+    /** Ends all open requests without an answer. The duty cycle calls it last, and may repeat that after an error. */
+    void close()
+    {
+        refuse();
         for (final Long id : queries.keySet())
         {
             onQueryEnded(id, QueryCode.REJECTED_NO_LEADER, 0, null, 0, 0);
         }
         for (final CompletableFuture<AdminResult> future : asked)
         {
-            asked.remove(future);
-            future.complete(new AdminResult(AdminCode.STOPPED, ""));
+            answer(future, AdminCode.STOPPED, "");
         }
     }
 

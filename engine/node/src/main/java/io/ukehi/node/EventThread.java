@@ -1,6 +1,7 @@
 package io.ukehi.node;
 
 import io.ukehi.internal.thread.NodeThread;
+import io.ukehi.internal.thread.ThreadGuard;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -51,7 +52,10 @@ final class EventThread
     private final String recipient;
     private final ErrorHandler errors;
     private final NanoClock clock;
+    private final ThreadGuard guard;
     private final Thread thread;
+    private final Runnable reportThrown = this::reportThrown;
+    private Throwable thrownByCall;
     private volatile boolean isEnding;
 
     /** @param recipient names the listener or logger in errors. */
@@ -60,7 +64,9 @@ final class EventThread
         this.recipient = recipient;
         this.errors = errors;
         this.clock = clock;
-        thread = new NodeThread(this::run, threadName);
+        guard = new ThreadGuard(errors);
+        final Runnable loop = this::run;
+        thread = new NodeThread(() -> guard.keepRunning(loop), threadName);
     }
 
     void start()
@@ -97,13 +103,15 @@ final class EventThread
         }
     }
 
-    private void reportIfSlow()
+    /** Any thread. Reports a slow call once. */
+    void reportIfSlow()
     {
         final Event event = watched.get();
         if (null != event && clock.nanoTime() - event.beganNs > SLOW_NS && watched.compareAndSet(event, null))
         {
-            errors.onError(new IllegalStateException(recipient + " takes more than a second for an event, and its " +
-                "later events wait. The node continues. Move long work to another thread"));
+            final String place = isCurrent() ? "" : " (" + CycleStack.whole(thread).place() + ")";
+            errors.onError(new IllegalStateException(recipient + " takes more than a second for an event" + place +
+                ", and its later events wait. The node continues. Move long work to another thread"));
         }
     }
 
@@ -111,6 +119,8 @@ final class EventThread
     {
         while (!isEnding || !queue.isEmpty())
         {
+            // Before the next event leaves the queue, because a report may fail for lack of memory.
+            reportDropped();
             final Event event = queue.poll();
             if (null == event)
             {
@@ -124,26 +134,40 @@ final class EventThread
         }
     }
 
-    private void deliver(final Event event)
+    private void reportDropped()
     {
-        final long dropped = droppedCount.getAndSet(0);
+        final long dropped = droppedCount.get();
         if (dropped > 0)
         {
             errors.onError(new IllegalStateException(
                 recipient + " has missed " + dropped + " events, because it was too slow for them"));
+            droppedCount.addAndGet(-dropped);
         }
+    }
+
+    private void deliver(final Event event)
+    {
         event.beganNs = clock.nanoTime();
         watched.set(event);
         try
         {
             event.call.run();
+            reportIfSlow();
+            watched.set(null);
         }
         catch (final Throwable thrown)
         {
-            errors.onError(new IllegalStateException(recipient + " threw " + thrown + ". The node continues", thrown));
+            watched.set(null);
+            thrownByCall = thrown;
+            guard.complete(reportThrown);
         }
-        reportIfSlow();
-        watched.set(null);
+    }
+
+    private void reportThrown()
+    {
+        errors.onError(
+            new IllegalStateException(recipient + " threw " + thrownByCall + ". The node continues", thrownByCall));
+        thrownByCall = null;
     }
 
     boolean isCurrent()

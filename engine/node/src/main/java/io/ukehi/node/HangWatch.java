@@ -10,14 +10,20 @@ import org.agrona.concurrent.NanoClock;
  * Notices a duty cycle that hangs, so that a supervisor restarts the member. A helper thread looks from time to time.
  * So does each thread that asks, because the helper may wait for the same lock or disk as the duty cycle.
  * <p>
- * A snapshot never counts, however long it takes, and neither does the start: loading the state, and applying the
- * entries that the log had then. Their time grows with the state, and a restart would only repeat them. So a command
- * that needs minutes costs one restart, and not one after the other.
+ * The log always names the place at which a cycle has stayed for a minute. The time of some work grows with the state,
+ * and a restart would only repeat it: taking or loading a snapshot, and applying the entries that the log had at the
+ * start. The member stays live in such work while its thread computes or moves on. If the thread waits at one place,
+ * the member hangs. While it loads or replays, that takes ten minutes, because each of many records or commands may
+ * wait for another service at the same place.
  */
 final class HangWatch implements Agent
 {
     /** As long as the watchdog of the package's service allows. */
     static final long LIMIT_NS = TimeUnit.SECONDS.toNanos(60);
+
+    static final long LOADING_LIMIT_NS = 10 * LIMIT_NS;
+
+    private static final long STACK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
 
     /** A longer time between two looks may have been a pause of the whole process. */
     private static final long MAX_STEP_NS = TimeUnit.SECONDS.toNanos(10);
@@ -32,11 +38,20 @@ final class HangWatch implements Agent
     private long lookNs;
     private long cycle;
     private long index;
+    /** The time since the last cycle or entry, and its values at the last look at the stack and at the last move. */
     private long stillNs;
-    /** Where the duty cycle hangs; null while it moves. */
-    private String place;
+    private long stackNs;
+    private long movedNs;
+    /** Null while the duty cycle moves, or no thread is to run it. */
+    private CycleStack stack;
+    private State state = State.MOVING;
     /** Helper thread. */
-    private boolean isReported;
+    private State reported = State.MOVING;
+
+    private enum State
+    {
+        MOVING, EXCUSED, HANGING
+    }
 
     /**
      * @param name       of the member, for messages.
@@ -64,24 +79,34 @@ final class HangWatch implements Agent
     String problem()
     {
         // Anybody can ask for the health, so only the log names the application's code.
-        return null == look() ? null : "the member hangs: it " + WHAT;
+        return State.HANGING == look() ? "the member hangs: it " + WHAT : null;
     }
 
     @Override
     public int doWork()
     {
-        final String found = look();
-        if (null != found && !isReported)
+        final String news = news();
+        if (null != news)
         {
-            errors.onError(new IllegalStateException(name + " " + WHAT + " (" + found + "), and is no longer live. A " +
-                "state machine and its listeners must not wait for locks or for other services: restart the member, " +
-                "and correct that"));
+            errors.onError(new IllegalStateException(news));
         }
-        isReported = null != found;
         return 0;
     }
 
-    private synchronized String look()
+    /** What the log does not say yet; null if there is nothing. */
+    private synchronized String news()
+    {
+        final String text = look() == reported || State.MOVING == state ? null : State.HANGING == state ?
+            name + " " + WHAT + " (" + stack.place() + "), and is no longer live. A state machine and its " +
+            "listeners must not wait for locks or for other services: restart the member, and correct that" :
+            name + " has been in one step of a snapshot or of its start for " +
+            TimeUnit.NANOSECONDS.toSeconds(stillNs) + " s (" + stack.place() + "), and does nothing else meanwhile. " +
+            "It still counts as live. If the step does not end, restart the member, and correct that code";
+        reported = state;
+        return text;
+    }
+
+    private synchronized State look()
     {
         final long nowNs = clock.nanoTime();
         stillNs += Math.min(nowNs - lookNs, MAX_STEP_NS);
@@ -90,17 +115,49 @@ final class HangWatch implements Agent
         {
             cycle = watched.cycleCount();
             index = watched.appliedIndex();
-            stillNs = 0;
-            place = null;
+            reset();
         }
-        else if (stillNs >= LIMIT_NS && null == place)
+        else if (stillNs - stackNs >= STACK_INTERVAL_NS)
         {
-            final CycleStack stack = watched.isRecovering() ? null : stacks.get();
-            final boolean isExcused = null == stack || stack.isInSnapshot() || index < startIndex && stack.isAtState();
-            place = isExcused ? null : stack.place();
-            stillNs = 0;
+            onStack(stacks.get());
         }
-        return place;
+        return state;
+    }
+
+    private void reset()
+    {
+        stillNs = 0;
+        stackNs = 0;
+        movedNs = 0;
+        stack = null;
+        state = State.MOVING;
+    }
+
+    private void onStack(final CycleStack present)
+    {
+        if (null == present)
+        {
+            reset();
+            return;
+        }
+        movedNs = null != stack && present.hasMovedSince(stack) ? stillNs : movedNs;
+        stack = present;
+        stackNs = stillNs;
+        // Only a new cycle or entry ends a hang, so that a loop around a wait is reported once.
+        if (stillNs >= LIMIT_NS && State.HANGING != state)
+        {
+            state = isExcused() ? State.EXCUSED : State.HANGING;
+        }
+    }
+
+    private boolean isExcused()
+    {
+        final long waitedNs = stillNs - movedNs;
+        if (watched.isRecovering() || stack.isLoading() || index < startIndex && stack.isAtState())
+        {
+            return waitedNs < LOADING_LIMIT_NS;
+        }
+        return stack.isInSnapshot() && waitedNs < LIMIT_NS;
     }
 
     @Override

@@ -2,16 +2,17 @@ package io.ukehi.node;
 
 import io.ukehi.internal.log.LogFlusher;
 import io.ukehi.internal.thread.HelperIdle;
-import io.ukehi.internal.thread.NodeThread;
 import io.ukehi.internal.thread.Sleeper;
+import io.ukehi.internal.thread.ThreadGuard;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
+import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.CompositeAgent;
 
 /**
  * The two threads that do a node's slow work: the log's flusher, and the writer of snapshots. The latter also reports a
- * command that holds up the duty cycle. Both sleep longer while the node is idle.
+ * callback that blocks. Both sleep longer while the node is idle.
  */
 final class HelperThreads implements AutoCloseable
 {
@@ -44,12 +45,40 @@ final class HelperThreads implements AutoCloseable
     {
         final LogFlusher flusher = parts.storage.log.flusher();
         flusher.waker(flusherIdle::wake);
-        flusherRunner = new AgentRunner(flusherIdle, parts.errors, null, flusher);
+        flusherRunner = new AgentRunner(flusherIdle, parts::onRunnerError, null, flusher);
         snapshotRunner = new AgentRunner(
-            snapshotsIdle, parts.errors, null,
-            new CompositeAgent(parts.storage.start.snapshots().worker(), hangs, commands));
-        new NodeThread(flusherRunner, threadName + "-flusher").start();
-        new NodeThread(snapshotRunner, threadName + "-snapshots").start();
+            snapshotsIdle, parts::onRunnerError, null,
+            new CompositeAgent(parts.storage.start.snapshots().worker(), new Watches(hangs, commands)));
+        parts.newVitalThread(threadName + "-flusher", flusherRunner).start();
+        parts.newVitalThread(threadName + "-snapshots", snapshotRunner).start();
+    }
+
+    /** The watches allocate for their reports, and the node can do without those while the heap is full. */
+    private final class Watches implements Agent
+    {
+        private final ThreadGuard guard = new ThreadGuard(parts.errors);
+        private final Runnable[] looks;
+
+        Watches(final HangWatch hangs, final CommandWatch commands)
+        {
+            looks = new Runnable[]{hangs::doWork, commands::doWork, parts.events::watchListeners};
+        }
+
+        @Override
+        public int doWork()
+        {
+            for (final Runnable look : looks)
+            {
+                guard.complete(look);
+            }
+            return 0;
+        }
+
+        @Override
+        public String roleName()
+        {
+            return "watches";
+        }
     }
 
     /** Ends the long sleep of both threads, because the node has something to do again. */

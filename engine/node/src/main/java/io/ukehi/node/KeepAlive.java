@@ -13,13 +13,19 @@ final class KeepAlive
     private static final long END_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
 
     private final Runnable lastWords;
+    private final long limitNs;
     private final Thread thread;
     private volatile boolean isReleased;
+    private volatile boolean isLimited;
 
-    /** @param lastWords runs before the process may end. */
-    KeepAlive(final String threadName, final Runnable lastWords)
+    /**
+     * @param lastWords runs before the process may end.
+     * @param limitNs   how long the process stays alive after {@link #limit()}.
+     */
+    KeepAlive(final String threadName, final Runnable lastWords, final long limitNs)
     {
         this.lastWords = lastWords;
+        this.limitNs = limitNs;
         thread = new NodeThread(this::run, threadName);
         thread.setDaemon(false);
     }
@@ -35,11 +41,25 @@ final class KeepAlive
 
     private void run()
     {
-        while (!isReleased)
+        while (!isReleased && !isLimited)
         {
             LockSupport.park(this);
         }
-        lastWords.run();
+        for (final long beganNs = System.nanoTime(); !isReleased && System.nanoTime() - beganNs < limitNs; )
+        {
+            LockSupport.parkNanos(this, limitNs - (System.nanoTime() - beganNs));
+        }
+        if (isReleased)
+        {
+            lastWords.run();
+        }
+    }
+
+    /** The node has stopped, and waits for a heap that may never have room again. Allocates nothing. */
+    void limit()
+    {
+        isLimited = true;
+        LockSupport.unpark(thread);
     }
 
     /** Idempotent. */

@@ -13,6 +13,7 @@ import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.report.ErrorLog;
 import io.ukehi.internal.service.ClientService;
 import io.ukehi.internal.thread.CompiledApart;
+import io.ukehi.internal.thread.ThreadGuard;
 import io.ukehi.internal.timing.LatencyHistogram;
 import io.ukehi.internal.transport.AeronPeers;
 import io.ukehi.internal.transport.ClientFrontend;
@@ -22,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.AgentTerminationException;
 import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;
@@ -34,7 +36,7 @@ import org.agrona.concurrent.OffsetEpochNanoClock;
  * maintains connections.
  * <p>
  * An exception that leaves a cycle ends the agent: after an error of the storage or a broken invariant the node must
- * not send anything.
+ * not send anything. So does an error of another thread that the node needs, which calls {@link #fail}.
  */
 final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
 {
@@ -84,6 +86,13 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
     /** How far the members' clocks are ahead of cluster time. Written by the duty cycle. */
     volatile long clockOffsetMs;
     private volatile Throwable failure;
+    /** Made in advance, like the next fields, because the heap may be full when the agent ends. */
+    private final AgentTerminationException termination = new AgentTerminationException();
+    private final ThreadGuard guard;
+    private final Runnable mark = this::markEnd;
+    private final Runnable[] lastSteps;
+    private boolean isClosing;
+    private volatile boolean hasEnded;
     private boolean isInterrupted;
     private boolean isSleeping;
     private boolean hasBackgroundWork;
@@ -144,6 +153,23 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         readClients = new CompiledApart(clients::poll);
         runReplica = new CompiledApart(nowNs -> replica.doWork());
         writeClients = new CompiledApart(clients::doWork);
+        guard = new ThreadGuard(errors);
+        lastSteps = Stream.<Runnable>of(
+            ifFailed(() -> errors.onError(failure)),
+            ifFailed(nodeEvents::awaitLogger),
+            ifFailed(replica::onFailure),
+            replica::stop,
+            commands::close,
+            admin::close,
+            this::showStopped,
+            requests::close,
+            aeron::closeLinks,
+            () -> counters.set(NodeCounters.Kind.ERROR_COUNT, errors.count()),
+            counters::close,
+            () -> nodeEvents.onStopped(counters.get(NodeCounters.Kind.TERM)),
+            ifFailed(() -> nodeEvents.onFailure(failure)),
+            ifFailed(() -> ownClients.onFailed(failure)),
+            ifFailed(keepAlive::release)).map(this::withoutInterrupt).toArray(Runnable[]::new);
     }
 
     @Override
@@ -172,7 +198,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         catch (final Throwable thrown)
         {
             fail(thrown);
-            throw new AgentTerminationException();
+            throw termination;
         }
     }
 
@@ -195,7 +221,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
     {
         if (null != failure)
         {
-            throw new AgentTerminationException();
+            throw termination;
         }
         cycleCount++;
         final long nowNs = clock.nanoTime();
@@ -492,13 +518,35 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
             commands.hasFuture(correlationId);
     }
 
-    private void fail(final Throwable thrown)
+    /**
+     * Any thread, also while the heap is full: the next cycle is the last.
+     *
+     * @return false if the error comes too late to be the node's {@link #failure()}.
+     */
+    synchronized boolean fail(final Throwable thrown)
     {
-        if (null == failure)
+        if (null != failure || isClosing)
         {
-            failure = thrown instanceof final NetworkException problem ? new LaunchException(problem) : thrown;
-            errors.onError(failure);
+            return false;
         }
+        try
+        {
+            // The advice about the media driver's directory would mislead if its thread has lacked heap.
+            failure = !(thrown instanceof final NetworkException problem) ? thrown :
+                problem.getCause() instanceof OutOfMemoryError ? problem.getCause() : new LaunchException(problem);
+        }
+        catch (final Throwable ignore)
+        {
+            // The heap has no room for another exception, or for loading its class.
+            failure = thrown;
+        }
+        return true;
+    }
+
+    /** Any thread: whether the last steps are done. */
+    boolean hasEnded()
+    {
+        return hasEnded;
     }
 
     /** The error that stopped the agent; null while it runs, and after a clean shutdown. Any thread. */
@@ -528,46 +576,57 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         return replica.isRecovering();
     }
 
+    /** Idempotent. While the heap is full, it shows that the node has stopped, and waits with the rest. */
     @Override
     public void onClose()
     {
-        if (null != failure)
+        if (beginClose())
         {
-            nodeEvents.awaitLogger();
-        }
-        if (null != failure)
-        {
-            replica.onFailure();
-        }
-        closePart(replica::stop);
-        closePart(commands::close);
-        closePart(admin::close);
-        // Readers of this counter refuse new work from now on.
-        counters.set(NodeCounters.Kind.LEADER_ID, RaftListener.NO_LEADER);
-        counters.set(NodeCounters.Kind.ROLE, NodeRole.STOPPED.value());
-        closePart(requests::close);
-        closePart(aeron::closeLinks);
-        counters.set(NodeCounters.Kind.ERROR_COUNT, errors.count());
-        closePart(counters::close);
-        nodeEvents.onStopped(counters.get(NodeCounters.Kind.TERM), failure);
-        if (null != failure)
-        {
-            ownClients.onFailed(failure);
-            keepAlive.release();
+            guard.finish(failure, mark, lastSteps);
+            hasEnded = true;
         }
     }
 
-    private void closePart(final Runnable part)
+    private synchronized boolean beginClose()
     {
-        setInterruptAside();
-        try
+        final boolean isFirst = !isClosing;
+        isClosing = true;
+        return isFirst;
+    }
+
+    private void markEnd()
+    {
+        commands.refuse();
+        requests.refuse();
+        showStopped();
+        keepAlive.limit();
+    }
+
+    private void showStopped()
+    {
+        // Readers of these counters refuse new work from now on.
+        counters.set(NodeCounters.Kind.LEADER_ID, RaftListener.NO_LEADER);
+        counters.set(NodeCounters.Kind.ROLE, NodeRole.STOPPED.value());
+    }
+
+    private Runnable ifFailed(final Runnable step)
+    {
+        return () ->
         {
-            part.run();
-        }
-        catch (final Throwable thrown)
+            if (null != failure)
+            {
+                step.run();
+            }
+        };
+    }
+
+    private Runnable withoutInterrupt(final Runnable step)
+    {
+        return () ->
         {
-            errors.onError(thrown);
-        }
+            setInterruptAside();
+            step.run();
+        };
     }
 
     @Override

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 
 /** Runs a node's archiver on a thread of its own, and shows how far it is. */
 final class NodeArchive implements AutoCloseable
@@ -50,7 +51,8 @@ final class NodeArchive implements AutoCloseable
         replica.archive(link, context.archiveBacklog());
     }
 
-    void start(final String threadName, final ErrorLog errorLog)
+    /** @param threads makes a thread whose error stops the node. */
+    void start(final Function<Runnable, NodeThread> threads, final ErrorLog errorLog)
     {
         errors = errorLog;
         final Archiver archiver = new Archiver(
@@ -65,7 +67,7 @@ final class NodeArchive implements AutoCloseable
                     errors.onError(error);
                 }
             });
-        thread = new NodeThread(() -> run(archiver), threadName + "-archive");
+        thread = threads.apply(() -> run(archiver));
         thread.start();
     }
 

@@ -173,6 +173,8 @@ final class NodeEvents
             return;
         }
         final RoleChange change = new RoleChange(state, term, leaderId);
+        tell(EventThread.Kind.ROLE, listener -> listener.onRoleChange(change));
+        // Only now, so that a call which has lacked memory can be repeated.
         role = change;
         info(switch (state)
         {
@@ -183,7 +185,6 @@ final class NodeEvents
             default -> leaderId < 0 ?
                 "waits for a leader in term " + term : "follows member " + leaderId + " in term " + term;
         });
-        tell(EventThread.Kind.ROLE, listener -> listener.onRoleChange(change));
     }
 
     /** Many configurations change only limits, and those are no event for a listener. */
@@ -222,13 +223,23 @@ final class NodeEvents
         }
     }
 
-    /** @param failure null after a clean shutdown. It was reported as an error already. */
-    void onStopped(final long term, final Throwable failure)
+    void onStopped(final long term)
     {
         onRole(MemberState.STOPPED, term, RaftListener.NO_LEADER);
-        if (null != failure)
+    }
+
+    /** @param failure was reported as an error already. */
+    void onFailure(final Throwable failure)
+    {
+        tell(EventThread.Kind.FAILURE, listener -> listener.onFailure(failure));
+    }
+
+    /** Reports a listener that blocks, even if no further event comes. */
+    void watchListeners()
+    {
+        for (int i = 0; i < recipients.size(); i++)
         {
-            tell(EventThread.Kind.FAILURE, listener -> listener.onFailure(failure));
+            recipients.get(i).thread.reportIfSlow();
         }
     }
 

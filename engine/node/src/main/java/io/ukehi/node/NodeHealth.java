@@ -12,7 +12,8 @@ package io.ukehi.node;
  * has no such wait, so the member may be ready before it counts.
  *
  * @param isLive  false after the node was closed or has failed, and while its duty cycle has made no progress for a
- *                minute. A snapshot, and the replay at the start, may take longer. Restart a node that is not live.
+ *                minute. A snapshot, and the replay at the start, may take longer while their thread computes. A wait
+ *                at one place may last ten minutes while the node loads or replays. Restart a node that is not live.
  * @param isReady whether the member has a leader, room on its disk and, with security, a valid certificate, and has
  *                caught up with the leader.
  * @param reason  why the member is not ready, for an operator; empty if it is ready.

@@ -14,6 +14,7 @@ import io.ukehi.internal.report.ErrorLog;
 import io.ukehi.internal.thread.NodeThread;
 import io.ukehi.internal.thread.PollFirst;
 import io.ukehi.internal.thread.Sleeper;
+import io.ukehi.internal.thread.ThreadGuard;
 import io.ukehi.internal.transport.DropCounters;
 import io.ukehi.log.Durability;
 import java.nio.file.Path;
@@ -93,9 +94,12 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
     private HelperThreads helpers;
     private AgentRunner agentRunner;
     /** Null if the duty cycle has its own thread. */
-    InvokedCycle invokedCycle;
-    private NodeThread agentThread;
+    volatile InvokedCycle invokedCycle;
+    private volatile NodeThread agentThread;
     private final Shutdown shutdown;
+    private final ThreadGuard guard;
+    private final Runnable limitKeepAlive;
+    private final Runnable[] releaseSteps;
 
     /** Null until the threads start. */
     volatile HangWatch hangs;
@@ -125,17 +129,21 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
             context.parts.driverSettings(), context.parts.peersContext().lengthPerPeer(), shared, context.groupId(),
             layout.isWaiting() ? sleeper : null, errors, clock);
         this.aeron = new NodeAeron(context, driver, new ClientMemory(context, shared, errors), errors, drops, clock);
+        final NodeFutures futures = new NodeFutures(this::runner, errors);
         this.commands = new EmbeddedCommands(
             // Negative, because ids of clients' sessions are positive.
             ThreadLocalRandom.current().nextLong() | Long.MIN_VALUE, context.commandQueueLength(),
-            context.maxCommandLength(), context.commandListener(), errors);
-        this.requests = new EmbeddedRequests(commands.sessionId());
-        this.keepAlive = new KeepAlive(context.threadName() + "-alive", this::awaitCallbacks);
+            context.maxCommandLength(), context.commandListener(), futures, errors);
+        this.requests = new EmbeddedRequests(commands.sessionId(), futures);
+        this.keepAlive = new KeepAlive(context.threadName() + "-alive", this::awaitCallbacks, CALLBACK_TIMEOUT_NS);
         this.isHolding = !Thread.currentThread().isDaemon() && DriverMode.EXTERNAL != context.driverMode();
         this.clients = new NodeClients(
             context, () -> agent.member.links.clientEndpoints, () -> aeron.frontend().clusterIdentity(), keepAlive,
             errors);
         this.shutdown = new Shutdown("member " + context.memberId(), this, clock, CALLBACK_TIMEOUT_NS);
+        this.guard = new ThreadGuard(errors);
+        this.limitKeepAlive = keepAlive::limit;
+        this.releaseSteps = releaseSteps();
         events.start();
     }
 
@@ -221,8 +229,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
             // It may refuse the cluster id, which a new directory would keep for good.
             driver.open(this::onConnected, aeron::closeLinks);
         }
-        final CompletableFuture<Void> opening = CompletableFuture.runAsync(
-            storage::open, runnable -> new NodeThread(runnable, context.threadName() + "-log").start());
+        final CompletableFuture<Void> opening = SideTask.run(context.threadName() + "-log", errors, storage::open);
         final Thread launcher = Thread.currentThread();
         opening.whenComplete((result, failure) -> LockSupport.unpark(launcher));
         try
@@ -255,7 +262,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
             (text, index) -> errors.onError(new SlowCommandException(text, index))));
         if (null != archive)
         {
-            archive.start(agent.roleName(), errors);
+            archive.start(work -> newVitalThread(agent.roleName() + "-archive", work, () -> {}), errors);
         }
         events.info(layout.text());
         if (0 == context.streamGroup())
@@ -275,7 +282,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
         else
         {
             agentRunner = new AgentRunner(dutyCycleIdle(), this::onRunnerError, null, agent);
-            agentThread = new NodeThread(agentRunner, agent.roleName());
+            agentThread = newVitalThread(agent.roleName(), agentRunner);
             agentThread.start();
         }
     }
@@ -312,10 +319,40 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
         return layout.isPolling() ? new PollFirst(sleeping, Thread::yield, () -> agent.isInFlight(), clock) : sleeping;
     }
 
-    /** The agent has reported why it ends. Agrona before 2.6 cannot mark that in the exception. */
-    private void onRunnerError(final Throwable error)
+    /** As the next method. After an {@link Error}, Agrona's runner ends without closing its agent. */
+    NodeThread newVitalThread(final String name, final AgentRunner runner)
     {
-        if (!(error instanceof AgentTerminationException))
+        return newVitalThread(name, runner, runner.agent()::onClose);
+    }
+
+    /** Makes a thread without which the node cannot run: its error stops the node, and then the clean-up runs. */
+    private NodeThread newVitalThread(final String name, final Runnable work, final Runnable cleanUp)
+    {
+        return new NodeThread(() ->
+        {
+            try
+            {
+                work.run();
+            }
+            catch (final Throwable thrown)
+            {
+                final boolean isFailure = agent.fail(thrown);
+                guard.complete(cleanUp);
+                if (!isFailure)
+                {
+                    guard.report(thrown);
+                }
+            }
+        }, name);
+    }
+
+    /**
+     * An {@link Error} also ends the runner's thread, which reports it. The agent reports why it ends, and Agrona
+     * before 2.6 cannot mark that in the exception.
+     */
+    void onRunnerError(final Throwable error)
+    {
+        if (!(error instanceof Error || error instanceof AgentTerminationException))
         {
             errors.onError(error);
         }
@@ -368,29 +405,35 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
     @Override
     public void release()
     {
-        try
-        {
-            releaseParts();
-        }
-        finally
-        {
-            keepAlive.release();
-        }
+        guard.finish(null, limitKeepAlive, releaseSteps);
     }
 
-    private void releaseParts()
+    private Runnable[] releaseSteps()
     {
-        // First, so that their calls in flight can end and their sessions are closed.
-        CloseHelper.close(errors, clients);
-        awaitCheck();
-        handOver();
+        return new Runnable[]{
+            // First, so that their calls in flight can end and their sessions are closed.
+            clients::close,
+            this::awaitCheck,
+            this::handOver,
+            this::endCycle,
+            this::awaitEndOfCycle,
+            () -> CloseHelper.close(errors, archive),
+            () -> CloseHelper.close(errors, helpers),
+            () -> storage.close(null == agent || null == agent.failure()),
+            driver::close,
+            () -> CloseHelper.close(errors, http),
+            sleeper::close,
+            () -> CloseHelper.close(errors, null == shared ? security : null),
+            commands::free,
+            () -> CloseHelper.close(errors, null == agent ? null : agent.member.replica::free),
+            keepAlive::release};
+    }
+
+    private void endCycle()
+    {
         if (null != invokedCycle)
         {
             invokedCycle.end();
-            while (!invokedCycle.isEnded())
-            {
-                LockSupport.parkNanos(CLOSE_PAUSE_NS);
-            }
         }
         else if (null != agentRunner)
         {
@@ -402,10 +445,15 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
             // The agent never ran, so its parts are closed here.
             CloseHelper.closeAll(errors, aeron::closeLinks, counters);
         }
-        CloseHelper.closeAll(
-            errors, archive, helpers, () -> storage.close(null == agent || null == agent.failure()), driver, http,
-            sleeper, null == shared ? security : null, commands::free,
-            null == agent ? null : agent.member.replica::free);
+    }
+
+    /** A step of its own that cannot fail, because the next ones free memory that the duty cycle uses. */
+    private void awaitEndOfCycle()
+    {
+        while (null != invokedCycle ? !invokedCycle.isEnded() : null != agentThread && agentThread.isAlive())
+        {
+            LockSupport.parkNanos(CLOSE_PAUSE_NS);
+        }
     }
 
     /**
@@ -458,11 +506,11 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
         }
     }
 
-    /** Null if the node has failed, or its program does not invoke it at the moment. */
+    /** Null if the node has ended, or its program does not invoke it at the moment. */
     private CycleStack stackOfCycle()
     {
         final Thread runner = runner();
-        return null == runner || null != agent.failure() ? null : CycleStack.of(runner);
+        return null == runner || agent.hasEnded() ? null : CycleStack.of(runner);
     }
 
     /** The thread that runs the duty cycle; null if there is none. */

@@ -21,7 +21,6 @@ import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.internal.storage.Origin;
 import io.ukehi.internal.storage.Storage;
-import io.ukehi.internal.thread.NodeThread;
 import io.ukehi.log.WriteMode;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -71,9 +70,8 @@ final class NodeStorage
     {
         final AtomicBoolean isRefused = new AtomicBoolean();
         final CompletableFuture<Optional<SnapshotManifest>> intact = SnapshotStore.isIn(snapshotStorage) ?
-            CompletableFuture.supplyAsync(
-                () -> SnapshotStore.newestIntact(snapshotStorage, snapshotConfig(), isRefused::get),
-                runnable -> new NodeThread(runnable, context.threadName() + "-snapshots").start()) :
+            SideTask.supply(context.threadName() + "-snapshots", errors,
+                () -> SnapshotStore.newestIntact(snapshotStorage, snapshotConfig(), isRefused::get)) :
             CompletableFuture.completedFuture(Optional.empty());
         try
         {

@@ -204,7 +204,10 @@ final class ServedNode implements ServedMember
     public String livenessProblem()
     {
         final HangWatch hangs = parts.hangs;
-        return NodeRole.STOPPED == role() ? "the member has stopped" : null == hangs ? null : hangs.problem();
+        final NodeAgent agent = parts.agent;
+        // The role follows a failure only when the program's callbacks have returned.
+        final boolean isStopped = NodeRole.STOPPED == role() || null != agent && null != agent.failure();
+        return isStopped ? "the member has stopped" : null == hangs ? null : hangs.problem();
     }
 
     @Override

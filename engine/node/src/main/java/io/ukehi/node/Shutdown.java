@@ -4,7 +4,6 @@ import io.ukehi.internal.thread.NodeThread;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.agrona.concurrent.NanoClock;
@@ -44,7 +43,8 @@ final class Shutdown
     private final Target target;
     private final NanoClock clock;
     private final long timeoutNs;
-    private final AtomicReference<Thread> closer = new AtomicReference<>();
+    /** Null until it has started. */
+    private Thread closer;
 
     /**
      * @param name      the name of the node, for messages.
@@ -70,20 +70,13 @@ final class Shutdown
             throw new IllegalStateException(
                 "a callback of " + name + " cannot wait for the node to close: close it with another thread");
         }
-        if (null == closer.get())
-        {
-            final Thread thread = new NodeThread(target::release, name + "-close");
-            if (closer.compareAndSet(null, thread))
-            {
-                thread.start();
-            }
-        }
+        final Thread releasing = startCloser();
         boolean isInterrupted = false;
         try
         {
             final long deadlineNs = clock.nanoTime() + timeoutNs;
             long lookNs = clock.nanoTime() + LOOK_INTERVAL_NS;
-            while (Thread.State.TERMINATED != closer.get().getState())
+            while (Thread.State.TERMINATED != releasing.getState())
             {
                 // With the flag set, no later wait would work.
                 isInterrupted |= Thread.interrupted();
@@ -109,6 +102,18 @@ final class Shutdown
                 Thread.currentThread().interrupt();
             }
         }
+    }
+
+    /** If the system gives no thread, this throws, and the next call tries again. */
+    private synchronized Thread startCloser()
+    {
+        if (null == closer)
+        {
+            final Thread thread = new NodeThread(target::release, name + "-close");
+            thread.start();
+            closer = thread;
+        }
+        return closer;
     }
 
     private static boolean isExiting(final Thread thread)

@@ -10,7 +10,6 @@ import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.os.FileErrors;
 import io.ukehi.internal.report.ErrorLog;
 import io.ukehi.internal.storage.FileStorage;
-import io.ukehi.internal.thread.NodeThread;
 import io.ukehi.log.StorageException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,11 +20,13 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.agrona.LangUtil;
+import org.agrona.Strings;
 import org.agrona.concurrent.SystemNanoClock;
 
 /**
@@ -105,6 +106,7 @@ public final class UkehiGroups implements AutoCloseable
         {
             contexts[id].groups(contexts.length).groupId(id).conclude();
         }
+        checkProtection(contexts);
         try
         {
             groups.open(contexts);
@@ -120,6 +122,32 @@ public final class UkehiGroups implements AutoCloseable
             throw thrown;
         }
         return groups;
+    }
+
+    /** The groups share the ports of the first one. A later group must not seem protected when it is not. */
+    private static void checkProtection(final NodeContext[] contexts)
+    {
+        final List<String> problems = new ArrayList<>();
+        checkShared(contexts, NodeContext.SECURITY_DIR_PROP_NAME, NodeContext::securityDirectoryName, problems);
+        checkShared(contexts, NodeContext.HTTP_TOKEN_PROP_NAME, NodeContext::httpToken, problems);
+        if (!problems.isEmpty())
+        {
+            throw new ConfigurationException(problems);
+        }
+    }
+
+    private static void checkShared(
+        final NodeContext[] contexts,
+        final String name,
+        final Function<NodeContext, String> setting,
+        final List<String> problems)
+    {
+        if (Strings.isEmpty(setting.apply(contexts[0])))
+        {
+            Stream.of(contexts).filter(context -> !Strings.isEmpty(setting.apply(context))).findFirst()
+                .ifPresent(context -> problems.add(name + " is set for group " + context.groupId() + ", but not " +
+                "for group 0, whose setting counts for all groups: set it for each group"));
+        }
     }
 
     private void open(final NodeContext[] contexts)
@@ -189,8 +217,7 @@ public final class UkehiGroups implements AutoCloseable
     private void atOnce(final IntConsumer task)
     {
         final CompletableFuture<?>[] ends = new CompletableFuture<?>[nodes.length];
-        Arrays.setAll(ends, id -> CompletableFuture.runAsync(
-            () -> task.accept(id), runnable -> new NodeThread(runnable, "ukehi-group-" + id).start()));
+        Arrays.setAll(ends, id -> SideTask.run("ukehi-group-" + id, errors, () -> task.accept(id)));
         try
         {
             CompletableFuture.allOf(ends).join();

@@ -45,7 +45,14 @@ import org.agrona.concurrent.UnsafeBuffer;
  * application again. While a node runs, it lists its locked files in system properties that begin with
  * {@code io.ukehi.locked}, for the copies of Ukehi in other applications.
  * <p>
- * An exception of a {@link CommandListener} goes to the error handler, and does not stop the node.
+ * <b>Errors.</b> An exception of a {@link CommandListener} goes to the error handler, and does not stop the node. An
+ * {@link Error} in the duty cycle, or in a thread of the log, the archive or the media driver, stops it. If the heap is
+ * full, {@link #isStopped()} says so at once. The node ends its futures and tells its listeners when the heap has room
+ * again; a node without a thread of its own waits for that within {@link #invoke()}.
+ * <p>
+ * <b>Futures</b> refuse a wait in a callback of the duty cycle, which alone could complete them: {@code get} and
+ * {@code join} throw {@link IllegalStateException}, and {@code get} with a timeout throws {@link TimeoutException} at
+ * once.
  */
 public final class UkehiNode implements AutoCloseable
 {
@@ -409,7 +416,7 @@ public final class UkehiNode implements AutoCloseable
     /** Whether this member leads the cluster, as far as it knows. */
     public boolean isLeader()
     {
-        return NodeRole.LEADER == role();
+        return NodeRole.LEADER == role() && null == failure();
     }
 
     /** Whether the node was closed or has failed; see {@link #failure()}. */

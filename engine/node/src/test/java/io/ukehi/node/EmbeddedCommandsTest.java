@@ -33,9 +33,10 @@ class EmbeddedCommandsTest
 
     private final Map<Long, List<CommandOutcome>> ends = Collections.synchronizedMap(new TreeMap<>());
     private final List<Throwable> errors = new ArrayList<>();
+    private final NodeFutures newFutures = new NodeFutures(() -> null, errors::add);
     private final UnsafeBuffer command = new UnsafeBuffer(new byte[MAX_LENGTH + 10]);
     private final EmbeddedCommands commands = new EmbeddedCommands(
-        SESSION, RING_LENGTH, MAX_LENGTH, this::onEnd, errors::add);
+        SESSION, RING_LENGTH, MAX_LENGTH, this::onEnd, newFutures, errors::add);
 
     private void onEnd(
         final long correlationId,
@@ -55,6 +56,17 @@ class EmbeddedCommandsTest
     {
         commands.onEnded(correlationId, CommandOutcome.COMMITTED, 9, 10, payload, offset + 16, length - 16);
         return true;
+    }
+
+    @Test
+    void shouldEndAFutureAtTheCloseWhenAnErrorHasKeptItFromItsResult()
+    {
+        final CompletableFuture<CommandResult> future = commands.submit(command, 0, 1);
+        commands.poll((correlationId, payload, offset, length) -> true, 1);
+        assertThrows(OutOfMemoryError.class,
+            () -> commands.onEnded(1, CommandOutcome.COMMITTED, 9, 10, command, 0, Integer.MAX_VALUE));
+        commands.close();
+        assertEquals(CommandOutcome.UNKNOWN, future.getNow(null).outcome());
     }
 
     private static boolean refuseAll(
@@ -130,7 +142,7 @@ class EmbeddedCommandsTest
     @Test
     void shouldTakeTheLongestWhenTheQueueIsConfiguredShort()
     {
-        final EmbeddedCommands some = new EmbeddedCommands(1, 64, 10_000, this::onEnd, errors::add);
+        final EmbeddedCommands some = new EmbeddedCommands(1, 64, 10_000, this::onEnd, newFutures, errors::add);
         assertTrue(some.offer(new UnsafeBuffer(new byte[10_000]), 0, 10_000) > 0);
     }
 
@@ -203,7 +215,8 @@ class EmbeddedCommandsTest
         for (int before = 0; before < 60; before++)
         {
             ends.clear();
-            final EmbeddedCommands some = new EmbeddedCommands(1, RING_LENGTH, MAX_LENGTH, this::onEnd, errors::add);
+            final EmbeddedCommands some =
+                new EmbeddedCommands(1, RING_LENGTH, MAX_LENGTH, this::onEnd, newFutures, errors::add);
             for (int i = 0; i < before; i++)
             {
                 some.offer(command, 0, 77);
@@ -254,7 +267,7 @@ class EmbeddedCommandsTest
             1, RING_LENGTH, MAX_LENGTH, (correlationId, outcome, index, token, reply, offset, length) ->
             {
                 throw new AssertionError("command " + correlationId);
-            }, errors::add);
+            }, newFutures, errors::add);
         some.offer(command, 0, 1);
         some.offer(command, 0, 1);
         assertEquals(2, some.poll((correlationId, payload, offset, length) ->
@@ -274,7 +287,8 @@ class EmbeddedCommandsTest
         for (int run = 0; run < 10; run++)
         {
             ends.clear();
-            final EmbeddedCommands some = new EmbeddedCommands(1, RING_LENGTH, MAX_LENGTH, this::onEnd, errors::add);
+            final EmbeddedCommands some =
+                new EmbeddedCommands(1, RING_LENGTH, MAX_LENGTH, this::onEnd, newFutures, errors::add);
             final Map<Long, Boolean> offered = new ConcurrentHashMap<>();
             final List<CompletableFuture<CommandResult>> futures = Collections.synchronizedList(new ArrayList<>());
             final List<Thread> threads = new ArrayList<>();

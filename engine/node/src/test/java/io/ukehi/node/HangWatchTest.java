@@ -4,7 +4,11 @@ import io.ukehi.internal.replica.Replica;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -25,9 +29,10 @@ class HangWatchTest implements CommandWatch.Watched
     private long nowNs;
     private long index = START_INDEX;
     private boolean isRecovering;
+    private boolean isRunnable;
     private final HangWatch watch =
         new HangWatch("member 1", this, START_INDEX,
-            () -> null == frames ? null : new CycleStack(frames), () -> nowNs, errors::add);
+            () -> null == frames ? null : new CycleStack(frames, isRunnable), () -> nowNs, errors::add);
 
     private static StackTraceElement frame(final String method)
     {
@@ -87,21 +92,78 @@ class HangWatchTest implements CommandWatch.Watched
         assertNull(problemAfter(1));
     }
 
-    @Test
-    void shouldCountNeitherAReplayNorASnapshotNorANodeThatNobodyInvokes() throws ClassNotFoundException
+    private static List<StackTraceElement> inSnapshot(final String innermost, final String method)
+        throws ClassNotFoundException
     {
-        isRecovering = true;
-        assertNull(problemAfter(600));
-        isRecovering = false;
-        index = START_INDEX - 1;
-        assertNull(problemAfter(600), "a long command that was in the log at the start");
-        index++;
-        frames = List.of(frame("shop.Orders.write"),
-            frame(Class.forName("io.ukehi.internal.replica.ReplicaSnapshots").getName() + ".doWork"));
-        assertNull(problemAfter(600));
+        final Class<?> snapshots = Class.forName("io.ukehi.internal.replica.ReplicaSnapshots");
+        assertTrue(Stream.of(snapshots.getDeclaredMethods()).anyMatch(known -> method.equals(known.getName())));
+        return List.of(frame(innermost), frame("shop.Orders.freeze"), frame(snapshots.getName() + "." + method));
+    }
+
+    private void assertPlaceIsLogged(final int times, final String place)
+    {
+        assertEquals(times, errors.size(), errors::toString);
+        errors.forEach(error -> assertTrue(error.getMessage().contains(place), error::getMessage));
+    }
+
+    @Test
+    void shouldCountNothingWhenNobodyInvokesTheNode()
+    {
         frames = null;
-        assertNull(problemAfter(600));
+        assertNull(problemAfter(1000));
         assertEquals(List.of(), errors);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"jdk.internal.misc.Unsafe.park, false", "sun.nio.ch.Net.poll, true", "java.lang.Thread.yield0, true"})
+    void shouldNotBeLiveWhenASnapshotWaitsAtOnePlace(final String innermost, final boolean isShownRunnable)
+        throws ClassNotFoundException
+    {
+        frames = inSnapshot(innermost, "begin");
+        isRunnable = isShownRunnable;
+        assertNull(problemAfter(59));
+        assertNotNull(problemAfter(2));
+        assertNotNull(problemAfter(600));
+        assertPlaceIsLogged(1, "shop.Orders.freeze");
+    }
+
+    @Test
+    void shouldStayLiveAndLogThePlaceWhileASnapshotComputesOrMovesOn() throws ClassNotFoundException
+    {
+        frames = inSnapshot("java.util.HashMap.putAll", "begin");
+        isRunnable = true;
+        assertNull(problemAfter(1000));
+        isRunnable = false;
+        for (int i = 0; i < 10; i++)
+        {
+            frames = inSnapshot("java.lang.Object.wait" + i, "begin");
+            assertNull(problemAfter(50));
+        }
+        assertPlaceIsLogged(1, "shop.Orders.freeze");
+        assertNotNull(problemAfter(20));
+        assertPlaceIsLogged(2, "shop.Orders.freeze");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"start", "command of the log", "loader"})
+    void shouldWaitTenMinutesAndLogThePlaceWhenARestartWouldRepeatTheWait(final String phase)
+        throws ClassNotFoundException
+    {
+        isRecovering = "start".equals(phase);
+        index = "command of the log".equals(phase) ? START_INDEX - 1 : START_INDEX;
+        frames = "loader".equals(phase) ? inSnapshot("jdk.internal.misc.Unsafe.park", "doLoad") : BLOCKED;
+        assertNull(problemAfter(61));
+        assertPlaceIsLogged(1, "shop.Orders.");
+        assertNull(problemAfter(530));
+        assertNotNull(problemAfter(20));
+        assertPlaceIsLogged(2, "shop.Orders.");
+    }
+
+    @Test
+    void shouldNotBeLiveWhenACommandComputesForAMinute()
+    {
+        isRunnable = true;
+        assertNotNull(problemAfter(61));
     }
 
     @Test

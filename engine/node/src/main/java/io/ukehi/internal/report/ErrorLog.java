@@ -24,6 +24,18 @@ public final class ErrorLog implements ErrorHandler
     @Override
     public void onError(final Throwable throwable)
     {
+        try
+        {
+            pass(throwable);
+        }
+        catch (final OutOfMemoryError ignore)
+        {
+            // Only the count remains. The caller must not lose its own clean-up over a report.
+        }
+    }
+
+    private void pass(final Throwable throwable)
+    {
         add(throwable.getClass());
         final boolean isOutermost = callers.add(Thread.currentThread());
         try

@@ -1,0 +1,100 @@
+package io.ukehi.node;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.agrona.ErrorHandler;
+
+/**
+ * Makes the futures that the duty cycle completes. They refuse a wait on that cycle's own thread, which would stop the
+ * node for ever. Any thread.
+ */
+final class NodeFutures
+{
+    private static final String RULE = "a callback of the node waits for a future that only the same thread can " +
+        "complete: attach a callback to the future, as with thenAccept, or wait on another thread. The node still " +
+        "carries out the request";
+
+    private final Supplier<Thread> runner;
+    private final ErrorHandler errors;
+
+    /**
+     * @param runner supplies the thread that runs the duty cycle, or null if there is none.
+     * @param errors gets each refusal too, because an exception of a future's callback ends in another future.
+     */
+    NodeFutures(final Supplier<Thread> runner, final ErrorHandler errors)
+    {
+        this.runner = runner;
+        this.errors = errors;
+    }
+
+    <T> CompletableFuture<T> create()
+    {
+        return new Guarded<>(null);
+    }
+
+    private <E extends Exception> E reported(final E refusal)
+    {
+        errors.onError(refusal);
+        return refusal;
+    }
+
+    private final class Guarded<T> extends CompletableFuture<T>
+    {
+        /** The future that the duty cycle completes. Once it is done, other threads may complete the derived ones. */
+        private final CompletableFuture<?> origin;
+
+        /** @param origin null unless this future is derived from another. */
+        Guarded(final CompletableFuture<?> origin)
+        {
+            this.origin = null == origin ? this : origin;
+        }
+
+        @Override
+        public <U> CompletableFuture<U> newIncompleteFuture()
+        {
+            return new Guarded<>(origin);
+        }
+
+        @Override
+        public T get() throws InterruptedException, ExecutionException
+        {
+            checkWait();
+            return super.get();
+        }
+
+        @Override
+        public T get(final long timeout, final TimeUnit unit)
+            throws InterruptedException, ExecutionException, TimeoutException
+        {
+            if (timeout > 0 && isWaitInVain())
+            {
+                // The caller is prepared for this exception, and would get it after the timeout.
+                throw reported(new TimeoutException(RULE));
+            }
+            return super.get(timeout, unit);
+        }
+
+        @Override
+        public T join()
+        {
+            checkWait();
+            return super.join();
+        }
+
+        private void checkWait()
+        {
+            if (isWaitInVain())
+            {
+                throw reported(new IllegalStateException(RULE));
+            }
+        }
+
+        private boolean isWaitInVain()
+        {
+            return !isDone() && !origin.isDone() && Thread.currentThread() == runner.get();
+        }
+    }
+}
