@@ -13,6 +13,7 @@ import io.ukehi.Child;
 import io.ukehi.client.AsyncClient;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.OutcomeUnknownException;
+import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.internal.os.Jvm;
 import io.ukehi.raft.MemberState;
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Programs that fill their heaps. Each runs in a JVM of its own, and ends with 0 if its assertions hold. */
 @Tag("long")
@@ -294,6 +296,48 @@ class FullHeapTest
                 assertSame(last.getCause(),
                     assertThrows(ExecutionException.class, client.submit(new byte[0])::get).getCause().getCause());
             }
+        }
+    }
+
+    /** A client that its program polls. The threads behind it must survive, or be replaced. */
+    static final class PolledClient
+    {
+        public static void main(final String[] args)
+        {
+            Heap.exitAfter(() -> run(args[0], args[1]));
+        }
+
+        private static void run(final String endpoints, final String driverName)
+        {
+            final ClientContext context = new ClientContext().endpoints(endpoints);
+            try (UkehiClient client =
+                UkehiClient.connect(driverName.isEmpty() ? context : context.aeronDirectoryName(driverName)))
+            {
+                client.request(new byte[0]);
+                final List<Thread> watchers = watchers();
+                assertEquals(driverName.isEmpty() ? 0 : 1, watchers.size());
+                Heap.holdUntil(() -> true);
+                client.request(new byte[0]);
+                assertEquals(watchers, watchers());
+            }
+        }
+
+        private static List<Thread> watchers()
+        {
+            return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> "ukehi-client-ipc".equals(thread.getName())).toList();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldGoOnWithAPolledClientWhenTheHeapHasRoomAgain(final boolean isByIpc) throws Exception
+    {
+        try (TestCluster cluster = new TestCluster(directory, 1).start())
+        {
+            final String driverName = cluster.awaitLeader().context().aeronDirectoryName();
+            Child.run(0, jvm("G1").program(
+                PolledClient.class, isByIpc ? "1=ipc" : cluster.endpoints(), isByIpc ? driverName : ""));
         }
     }
 

@@ -60,6 +60,9 @@ import java.util.function.Function;
  * the call unless it has sent it. So the outcome is unknown to the program. A timeout of {@code get}, or the end of a
  * future that was derived with {@code thenApply} or the like, drops nothing.
  * <p>
+ * <b>An {@link Error}</b> on the client's own thread closes the client, and is the cause with which its calls fail.
+ * While the heap is full, {@link #isClosed()} says so at once, and the calls end when the heap has room again.
+ * <p>
  * <b>An open client keeps the process alive</b> after the main method has returned, unless a daemon thread has opened
  * it. It does not if the main method has thrown.
  */

@@ -168,7 +168,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
             counters::close,
             () -> nodeEvents.onStopped(counters.get(NodeCounters.Kind.TERM)),
             ifFailed(() -> nodeEvents.onFailure(failure)),
-            ifFailed(() -> ownClients.onFailed(failure)),
+            ifFailed(() -> ownClients.onFailed(failure, driver.hasFailed())),
             ifFailed(keepAlive::release)).map(this::withoutInterrupt).toArray(Runnable[]::new);
     }
 

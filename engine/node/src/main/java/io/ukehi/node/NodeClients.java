@@ -124,12 +124,12 @@ final class NodeClients implements AutoCloseable
     }
 
     /**
-     * The duty cycle has failed. If it ran the media driver, the clients can reach nobody, and would only time out and
-     * blame the driver. With another driver they go on with the other members.
+     * The duty cycle has failed. If it ran the media driver, or that has failed too, the clients can reach nobody, and
+     * would only time out and blame the driver. With another driver they go on with the other members.
      */
-    void onFailed(final Throwable cause)
+    void onFailed(final Throwable cause, final boolean hasDriverFailed)
     {
-        if (DriverMode.INVOKER != context.driverMode() || context.groups() > 1)
+        if (!hasDriverFailed && (DriverMode.INVOKER != context.driverMode() || context.groups() > 1))
         {
             return;
         }

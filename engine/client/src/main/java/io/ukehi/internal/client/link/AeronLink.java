@@ -41,6 +41,8 @@ public final class AeronLink implements AutoCloseable
     private boolean isDriverChanged;
     private String directoryName;
     private Aeron aeron;
+    /** The thread of Aeron's client; null if it has none, or belongs to the application. */
+    private Thread conductor;
     private long driverStartMs;
     private boolean hasLookedForBell;
     private Ringer ringer;
@@ -93,8 +95,9 @@ public final class AeronLink implements AutoCloseable
         isDriverChanged = false;
         directoryName = context.aeronDirectoryName();
         pathProblem = null;
+        conductor = null;
         aeron = Aeron.connect(context.errorHandler(explainingPaths(directoryName, ClientErrors.ofLink(ctx)))
-            .threadFactory(Thread.ofPlatform().daemon().factory()));
+            .threadFactory(this::newConductor));
         NamedDirectory.checkConnected(aeron);
         driverStartMs = DriverFiles.read(directoryName, DriverFiles::startMs);
     }
@@ -120,6 +123,18 @@ public final class AeronLink implements AutoCloseable
     String pathProblem()
     {
         return pathProblem;
+    }
+
+    private Thread newConductor(final Runnable task)
+    {
+        conductor = Thread.ofPlatform().daemon().unstarted(task);
+        return conductor;
+    }
+
+    /** Whether Aeron's client no longer works. An {@link Error} ends its thread without closing it. */
+    boolean hasAeronEnded()
+    {
+        return aeron.isClosed() || null != conductor && !conductor.isAlive();
     }
 
     /** The directory of the driver whose guest the client is; null if it uses its own. */
@@ -174,7 +189,7 @@ public final class AeronLink implements AutoCloseable
         {
             return false;
         }
-        return null == aeron || isDriverChanged || aeron.isClosed() || null != driver && driver.hasEnded() ||
+        return null == aeron || isDriverChanged || hasAeronEnded() || null != driver && driver.hasEnded() ||
             driverStartMs != DriverFiles.read(directoryName, DriverFiles::startMs);
     }
 

@@ -81,6 +81,11 @@ final class IpcLink implements AutoCloseable
         }
     }
 
+    boolean hasAeronEnded()
+    {
+        return link.hasAeronEnded();
+    }
+
     Aeron aeron()
     {
         return link.aeron();

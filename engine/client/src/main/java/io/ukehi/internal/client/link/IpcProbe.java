@@ -58,7 +58,7 @@ final class IpcProbe
         final long presentMs = link.files.heartbeatMs();
         looksWithoutHeartbeat = presentMs == heartbeatMs ? looksWithoutHeartbeat + 1 : 0;
         heartbeatMs = presentMs;
-        return presentMs > 0 && looksWithoutHeartbeat < MAX_LOOKS_WITHOUT_HEARTBEAT && !link.aeron().isClosed() &&
+        return presentMs > 0 && looksWithoutHeartbeat < MAX_LOOKS_WITHOUT_HEARTBEAT && !link.hasAeronEnded() &&
             !publication.isLost() && (null == process || process.isAlive()) && !link.files.isReplaced();
     }
 }

@@ -3,6 +3,7 @@ package io.ukehi.internal.client.link;
 import io.ukehi.internal.aeron.driver.NamedDirectory;
 import io.ukehi.internal.connection.FragmentReceiver;
 import io.ukehi.internal.shm.MemberDriver;
+import io.ukehi.internal.thread.ThreadGuard;
 
 import java.time.Duration;
 import java.util.List;
@@ -55,7 +56,9 @@ final class IpcWatcher implements AutoCloseable
         this.member = member;
         search = settings.ipcSearch();
         this.receiver = receiver;
-        thread = Thread.ofPlatform().name("ukehi-client-ipc").daemon().unstarted(this::run);
+        final ThreadGuard guard = new ThreadGuard(ClientErrors.ofLink(settings));
+        final Runnable loop = this::run;
+        thread = Thread.ofPlatform().name("ukehi-client-ipc").daemon().unstarted(() -> guard.keepRunning(loop));
         thread.start();
     }
 
@@ -215,13 +218,15 @@ final class IpcWatcher implements AutoCloseable
             return;
         }
         final IpcLink link = probe.link;
+        // This allocates, so it comes before all changes.
+        driver = null == driver || isDriverRunning || !driver.isRunning() ? driver : driver.running(false);
+        final boolean isUntaken = !isHandedOver || offered.compareAndSet(link, null);
         probe = null;
-        if (!isHandedOver || offered.compareAndSet(link, null))
+        isHandedOver = false;
+        if (isUntaken)
         {
             link.close();
         }
-        isHandedOver = false;
-        driver = null == driver || isDriverRunning || !driver.isRunning() ? driver : driver.running(false);
         link.end();
         onChange.run();
     }

@@ -265,7 +265,7 @@ public final class NodeDriver implements AutoCloseable
      */
     public int doWork(final long nowNs)
     {
-        if (null != threads.failure() || null != shared && threads.hasEnded())
+        if (hasFailed())
         {
             throw new NetworkException("the media driver has failed. Check that there is room in " + directoryName +
                 ", and start the member again: " + threads.failure(), threads.failure());
@@ -288,6 +288,12 @@ public final class NodeDriver implements AutoCloseable
             nextAttemptNs = nowNs;
         }
         return nowNs - nextAttemptNs < 0 ? 0 : reconnect(nowNs);
+    }
+
+    /** Whether a thread of the driver in this process has ended with an error. */
+    public boolean hasFailed()
+    {
+        return null != threads.failure() || null != shared && threads.hasEnded();
     }
 
     /** Why the driver cannot be used any more; null if it can. */
