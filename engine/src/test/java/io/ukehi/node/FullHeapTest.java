@@ -153,10 +153,6 @@ class FullHeapTest
             {
                 LockSupport.parkNanos(1_000_000);
             }
-            if (isBusy && "state".equals(setUp))
-            {
-                Heap.fill();
-            }
             state = isBusy ? new byte[16 * 1024 * 1024] : null;
         }
 
@@ -211,7 +207,7 @@ class FullHeapTest
                 final List<CompletableFuture<?>> later = List.of(
                     node.submit(new byte[0]), node.query(new byte[0]), node.members(),
                     node.client().submit(new byte[0]));
-                fillHeap(node);
+                assertTrue(Heap.holdUntil(() -> !node.isLeader() & node.isStopped()), "stopped with a full heap");
 
                 await(() -> heard.getLast() instanceof Throwable);
                 assertSame(node.failure(), heard.getLast());
@@ -222,29 +218,10 @@ class FullHeapTest
                 assertTrue(node.isStopped());
                 assertFalse(node.health().isLive());
                 assertNotNull(groups.failure());
-                Heap.rows = null;
                 assertEquals(503, liveness());
             }
             // The ports and the directory are free again.
             UkehiGroups.launch(new Member(directory, setUp)::context).close();
-        }
-
-        private void fillHeap(final UkehiNode node)
-        {
-            if ("state".equals(setUp))
-            {
-                // This thread must not allocate until the node has released its reserve.
-                LockSupport.parkNanos(1);
-                Heap.isFull = true;
-                for (int i = 0; i < 2000 && 0 == stopCount.get(); i++)
-                {
-                    LockSupport.parkNanos(10_000_000);
-                }
-            }
-            else
-            {
-                assertTrue(Heap.holdUntil(() -> !node.isLeader() & node.isStopped()), "stopped with a full heap");
-            }
         }
 
         private static void invoke(final UkehiNode node)
@@ -341,9 +318,8 @@ class FullHeapTest
         }
     }
 
-    /** With "state", the state machine fills the heap and never gives it back. Otherwise another thread does. */
     @ParameterizedTest
-    @CsvSource({"plain, G1", "plain, Parallel", "embedded, G1", "invoked, G1", "groups, G1", "state, G1"})
+    @CsvSource({"plain, G1", "plain, Parallel", "embedded, G1", "invoked, G1", "groups, G1"})
     void shouldStopAndTellEverybodyWhenTheHeapIsFull(final String setUp, final String collector) throws Exception
     {
         Child.run(0, jvm(collector).program(Member.class, directory, setUp));

@@ -6,7 +6,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Finds out whether the heap has room, and waits until it has. A state that has filled the heap never gives any back,
- * so this class keeps a reserve for the whole process, which it releases then. Any thread.
+ * so this class keeps a reserve for the whole process, and releases it after some seconds without room. Any thread.
  */
 final class HeapRoom
 {
@@ -85,8 +85,12 @@ final class HeapRoom
         {
             if (!hasRoom)
             {
-                reserve = null;
                 pauseNs = Math.min(2 * pauseNs, MAX_PAUSE_NS);
+                if (MAX_PAUSE_NS == pauseNs)
+                {
+                    // Not earlier, because the thread that has filled the heap may not have got its error yet.
+                    reserve = null;
+                }
             }
             hadRoom = hasRoom;
             isInterrupted |= Thread.interrupted();
