@@ -4,6 +4,7 @@ import io.aeron.cluster.client.AeronCluster;
 import io.aeron.cluster.service.ClusteredService;
 import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.ukehi.internal.aeron.version.AeronVersions;
+import io.ukehi.internal.assertion.SingleStart;
 import io.ukehi.internal.statemachine.Pushes;
 import io.ukehi.raft.Role;
 import io.ukehi.statemachine.Callback;
@@ -64,6 +65,7 @@ public final class ServiceBridge implements StateMachine
     private final BridgeState state;
     private final SessionRouter sessions;
     private final LeaderDecisions decisions;
+    private final SingleStart starts = new SingleStart();
     private boolean hasSnapshots = true;
     private boolean hasSnapshotThread;
     /** Null unless a snapshot is being loaded. */
@@ -213,6 +215,7 @@ public final class ServiceBridge implements StateMachine
     @Override
     public void onStart(final Services services)
     {
+        starts.start();
         decisions.open(services);
         host.open(services);
     }
@@ -334,6 +337,10 @@ public final class ServiceBridge implements StateMachine
     @Override
     public void onStop()
     {
+        if (!starts.stop())
+        {
+            return;
+        }
         try (host)
         {
             dropService();

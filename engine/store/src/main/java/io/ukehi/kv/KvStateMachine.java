@@ -4,6 +4,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.ukehi.internal.observe.Lookahead;
 import io.ukehi.internal.assertion.Invariant;
+import io.ukehi.internal.assertion.SingleStart;
 import io.ukehi.internal.observe.StateObserver;
 import io.ukehi.internal.settings.Settings;
 import io.ukehi.internal.table.Arena;
@@ -62,6 +63,7 @@ public final class KvStateMachine implements StateMachine
 
     /** Number of stores that share the memory of the process; 0 if the program has given a limit. */
     private final int stores;
+    private final SingleStart starts = new SingleStart();
     private long capacity;
     private long maxUsedBytes;
     private final Arena arena = newArena();
@@ -149,7 +151,8 @@ public final class KvStateMachine implements StateMachine
     @Override
     public void onMemoryPlan(final int groups, final long nodeBytes)
     {
-        if (stores > 0)
+        // A second node that gets this store must not change the plan of the first.
+        if (stores > 0 && !starts.isStarted())
         {
             capacity = MemoryRule.capacity(MemoryRule.direct() / Math.max(stores, groups), nodeBytes);
             finder.cache.limitBy(capacity);
@@ -165,6 +168,7 @@ public final class KvStateMachine implements StateMachine
     @Override
     public void onStart(final Services services)
     {
+        starts.start();
         changes.start(services);
         if (services instanceof final Lookahead.Host host)
         {
@@ -353,9 +357,12 @@ public final class KvStateMachine implements StateMachine
     @Override
     public void onStop()
     {
-        walk.forget();
-        finder.cache.clear();
-        arena.close();
+        if (starts.stop())
+        {
+            walk.forget();
+            finder.cache.clear();
+            arena.close();
+        }
     }
 
     /** Returns the number of keys. */

@@ -1,11 +1,14 @@
 package io.ukehi.table;
 
+import io.ukehi.internal.assertion.SingleStart;
+
 /**
  * Decides who may use the tables of a machine. The thread of the last callback may read them, and may change them
  * during a callback that every member makes. The checks find mistakes; they do not make the tables thread-safe.
  */
 final class TableAccess
 {
+    final SingleStart starts = new SingleStart();
     private boolean isStarted;
     private boolean isStopped;
     /** Null before the start, after the stop, and while the thread of the duty cycle is not known. */
@@ -25,10 +28,7 @@ final class TableAccess
 
     void start()
     {
-        if (isStarted)
-        {
-            throw new IllegalStateException("this state machine was started before: give each node a new one");
-        }
+        starts.start();
         isStarted = true;
     }
 
@@ -106,6 +106,8 @@ final class TableAccess
     {
         return new IllegalStateException(isStopped ?
             "the state machine has stopped, and the memory of its tables is freed: read them before the stop" :
-            "the state machine has not started: a node or the test kit must call onStart(Services) first");
+            "the state machine has not started, so a constructor cannot use its tables: put the first rows with a " +
+            "command, or in applyNewTerm if they are missing. Only a node or the test kit starts a machine, and a " +
+            "wrapper must pass on onStart(Services), as ForwardingStateMachine does");
     }
 }
