@@ -37,9 +37,8 @@ final class TesterRun
     {
         final SplittableRandom random = new SplittableRandom(seed);
         final UnsafeBuffer buffer = new UnsafeBuffer(new byte[SimApplication.MAX_LENGTH]);
-        try
+        try (StateMachineTester<StateMachine> tester = new StateMachineTester<>(application::newStateMachine))
         {
-            final StateMachineTester<StateMachine> tester = new StateMachineTester<>(application::newStateMachine);
             // Random commands may be refused, and a node goes on after a report.
             tester.allowReports("");
             for (int i = 1; i <= RESTARTS * COMMANDS; i++)

@@ -239,7 +239,7 @@ class StateMachineTesterTest
         });
         tester.apply(new byte[0]);
         assertFalse(tester.restart());
-        assertEquals(14, applied.size(), "seven members apply the command before and after the restart");
+        assertEquals(9, applied.size(), "seven members apply the command, and two replay it after the restart");
         final Throwable cause = assertThrows(StateMachineException.class, () -> tester.apply(new byte[8])).getCause();
         assertTrue(cause.getMessage().contains("call Reply.buffer"), cause::getMessage);
     }

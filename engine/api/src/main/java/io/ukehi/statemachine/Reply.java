@@ -6,6 +6,8 @@ import org.agrona.MutableDirectBuffer;
 /**
  * The answer to one command. The node reuses this object, and empties it before each {@link StateMachine#onCommand}.
  * Every replica builds the reply, but only the leader sends it.
+ * <p>
+ * Fill it before the call returns. A later use has no effect on that answer, and the node reports it.
  */
 public interface Reply
 {

@@ -2,7 +2,13 @@ package io.ukehi.statemachine;
 
 import org.agrona.DirectBuffer;
 
-/** Receives the records of a {@link SnapshotTask}. A {@link SnapshotLoader} gets them back in the same order. */
+/**
+ * Receives the records of a {@link SnapshotTask}. A {@link SnapshotLoader} gets them back in the same order. Use it
+ * only within {@link SnapshotTask#doWork}, on the calling thread.
+ * <p>
+ * If a task does not repeat a refused record with the same bytes, or catches an exception of {@link #write}, the
+ * snapshot would lack a record. The node then discards the snapshot, keeps its log, and tells its error handler.
+ */
 public interface SnapshotWriter
 {
     /** The maximum length of a record in bytes: 4 MiB. */

@@ -13,6 +13,11 @@ import org.agrona.DirectBuffer;
  * None may block, and {@link #onCommand} should allocate nothing: its time delays every later command. An exception
  * stops the node, unless it comes from {@link #onQuery} or the state machine can {@linkplain #undoCallback undo} it.
  * <p>
+ * <b>Give each node a new object</b>, also when you launch a node again, because a node replays its log from an empty
+ * state. A launch fails if another node is running an object that has fields and a {@link #stateDigest() digest}. A
+ * node stops if the digest after {@link #onStart()} differs from that at the object's first start, unless a snapshot
+ * is about to replace the state. If an object with fields has no digest, the node can only report its second use.
+ * <p>
  * To wrap another state machine, extend {@link ForwardingStateMachine}.
  * <p>
  * A callback that takes longer than {@code ukehi.election.timeout.min} can cost the leader its leadership. Each member
@@ -153,7 +158,9 @@ public interface StateMachine
      *
      * @param header the index, term, fencing token, cluster time and sender of the command. It is reused, and valid
      *               only during the call.
-     * @param buffer the log's buffer, which contains the command. It is read-only, and valid only during the call.
+     * @param buffer the log's buffer, which contains the command. It is read-only, and valid only during the call. A
+     *               write would damage the log. The node looks for one in its first 256 commands and then in one of
+     *               about 4,000, and repairs and reports what it finds.
      * @param offset the offset of the command in the buffer.
      * @param length the length of the command in bytes, 0 or more.
      * @param reply  the reply to the client. It is empty unless you fill it.
@@ -183,8 +190,11 @@ public interface StateMachine
      * fail only the query. The caller's text is truncated to 512 bytes. The node reports the first ten failures at once
      * and then one every 10 s, and {@code ukehi_errors_total} counts them all. A JVM with
      * {@code -XX:+ExitOnOutOfMemoryError}, which the {@code ukehi} script sets, still exits if a query exhausts its
-     * heap. If this method has changed the state before it threw, the member keeps running, and only a check of the
-     * {@linkplain #stateDigest() digest} can notice that.
+     * heap.
+     * <p>
+     * If this method changes the state, also before it throws, only the {@linkplain #stateDigest() digest} shows that.
+     * If the digest takes at most a millisecond, the node takes it before and after its first 256 queries and then one
+     * in about 4,000, and reports a change. The member keeps running until a check finds that it has diverged.
      * <p>
      * The node may call this method more than once for one query of a slow client, because it does not queue the
      * answer.
@@ -384,7 +394,7 @@ public interface StateMachine
     {
     }
 
-    /** Called once, after all other calls. */
+    /** Called once, after all other calls, also if {@link #onStart()} has thrown. */
     default void onStop()
     {
     }

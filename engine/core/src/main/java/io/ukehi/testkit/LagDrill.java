@@ -30,6 +30,10 @@ final class LagDrill
     /** The pairs have turns of different lengths, or commands that alternate would always meet the same instance. */
     private final List<Pair> pairs = new ArrayList<>();
     private MemberInMemory<?> steady;
+    /** The steady member and those of the pairs. */
+    private final List<MemberInMemory<?>> members = new ArrayList<>();
+    /** The version of the tester's last restart. */
+    private int version;
 
     private record Pair(TakingTurns turns, MemberInMemory<?> member, int stridesPerTurn)
     {
@@ -52,21 +56,44 @@ final class LagDrill
     }
 
     /**
-     * Repeats the steps since the last drill, and restarts at a version.
+     * Repeats the steps since the last drill. No instance runs between two drills.
      *
+     * @param nextVersion at which the tester's members have restarted. The next drill begins with the same restart,
+     *                    because all members must have the same terms and indexes.
      * @throws AssertionError with the state machine's mistake.
      */
     void run(final List<Step> steps, final int nextVersion)
     {
+        try
+        {
+            startMembers();
+            repeatSteps(steps);
+        }
+        finally
+        {
+            MemberInMemory.stopAll(members);
+        }
+        version = nextVersion;
+    }
+
+    private void startMembers()
+    {
+        members.forEach(member -> member.start(version));
         if (null == steady)
         {
             steady = starter.apply(factory);
+            members.add(steady);
             for (final int stridesPerTurn : List.of(1, 2))
             {
                 final TakingTurns turns = new TakingTurns();
-                pairs.add(new Pair(turns, starter.apply(() -> turns.renew(factory)), stridesPerTurn));
+                members.add(starter.apply(() -> turns.renew(factory)));
+                pairs.add(new Pair(turns, members.getLast(), stridesPerTurn));
             }
         }
+    }
+
+    private void repeatSteps(final List<Step> steps)
+    {
         final int stride = Math.ceilDiv(steps.size(), MAX_TURNS);
         long bytes = 0;
         for (int done = 1; done <= steps.size(); done++)
@@ -79,9 +106,6 @@ final class LagDrill
                 bytes += endTurns(done / stride);
             }
         }
-        // The tester's members have restarted, and all must have the same terms and indexes.
-        steady.restart(nextVersion);
-        pairs.forEach(pair -> pair.member.restart(nextVersion));
     }
 
     /** Returns the bytes of the snapshots. */
@@ -128,9 +152,9 @@ final class LagDrill
         {
             throw new AssertionError("one state machine has applied all commands up to index " +
                 steady.replica.appliedIndex() + ", and another has caught up by loading a snapshot, but their " +
-                difference + ". Either the loader keeps some older state, such as a cache, or the snapshot leaves " +
-                "something out. A follower that is behind loads a snapshot while it runs, so clear all state in " +
-                "onLoadSnapshot");
+                difference + ". " + (steady.hasTables() ? MemberInMemory.KEEP_IN_TABLES :
+                "Either the loader keeps some older state, such as a cache, or the snapshot leaves something out. A " +
+                "follower that is behind loads a snapshot while it runs, so clear all state in onLoadSnapshot"));
         }
     }
 

@@ -23,6 +23,7 @@ import io.ukehi.internal.statemachine.CommandLayout;
 import io.ukehi.internal.statemachine.Decider;
 import io.ukehi.internal.statemachine.EngineServices;
 import io.ukehi.internal.statemachine.EntryHeader;
+import io.ukehi.internal.statemachine.MachineLayers;
 import io.ukehi.internal.statemachine.SenderClaim;
 import io.ukehi.internal.statemachine.SenderState;
 import io.ukehi.internal.statemachine.SessionState;
@@ -36,6 +37,7 @@ import io.ukehi.statemachine.QueryFailedException;
 import io.ukehi.statemachine.Services;
 import io.ukehi.statemachine.StateMachine;
 import io.ukehi.statemachine.StateMachineException;
+import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -58,6 +60,10 @@ final class MemberInMemory<M extends StateMachine> implements ReplicaListener
 {
     /** In place of a version: the highest one that the state machine knows. */
     static final int HIGHEST = Integer.MAX_VALUE;
+
+    /** The remedy if a machine that {@link #hasTables()} loses something in a snapshot. */
+    static final String KEEP_IN_TABLES = "A snapshot has only the tables, so a value in any other field is lost at a " +
+        "restart, and differs between the members. Keep it in a table";
 
     private static final Instant START = Instant.parse("2030-01-01T00:00:00Z");
     /**
@@ -138,8 +144,18 @@ final class MemberInMemory<M extends StateMachine> implements ReplicaListener
             snapshots, SnapshotPolicy.BY_HAND,
             message -> false, new HeldMachine(),
             new ReplicaLimits(Math.max(MAX_LENGTH, machine.maxReplyLength())).withSessions(SESSIONS), this).rejoining();
-        replica.start();
-        runUntil(() -> Role.LEADER == replica.raft().role());
+        replica.claimMachine();
+        replica.checkEachCall();
+        try
+        {
+            replica.start();
+            runUntil(() -> Role.LEADER == replica.raft().role());
+        }
+        catch (final Throwable thrown)
+        {
+            CloseHelper.quietClose(this::stop);
+            throw thrown;
+        }
         return this;
     }
 
@@ -194,13 +210,26 @@ final class MemberInMemory<M extends StateMachine> implements ReplicaListener
         start(upToVersion);
     }
 
-    /** Frees the state machine's memory, also after a start that has failed. */
+    /** Stops the state machine. Further calls do nothing. */
     void stop()
     {
         if (null != replica)
         {
             replica.stop();
         }
+    }
+
+    /** Stops all members, also if one of them throws. */
+    static void stopAll(final List<? extends MemberInMemory<?>> members)
+    {
+        CloseHelper.closeAll(members.stream().<AutoCloseable>map(member -> member::stop).toList());
+    }
+
+    /** Whether the state machine, or one that it wraps, keeps its state in tables and so has no snapshot code. */
+    boolean hasTables()
+    {
+        return MachineLayers.of(machine).stream().anyMatch(layer ->
+            "io.ukehi.table".equals(MachineLayers.implementerOf(layer, "onLoadSnapshot").getPackageName()));
     }
 
     /** Sessions and keys are left out, because they keep replies. */

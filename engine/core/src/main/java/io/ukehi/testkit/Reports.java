@@ -2,6 +2,7 @@ package io.ukehi.testkit;
 
 import io.ukehi.internal.assertion.RefusalCause;
 import io.ukehi.internal.assertion.SuspectedMistake;
+import io.ukehi.internal.statemachine.SpotChecks;
 import io.ukehi.statemachine.VersionNotInForceException;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +35,13 @@ final class Reports
     {
         final List<Throwable> news = reports.stream().filter(report -> !(report instanceof RefusalCause)).toList();
         all.addAll(news);
+        for (final Throwable report : news)
+        {
+            if (report instanceof SpotChecks.Finding)
+            {
+                throw new AssertionError(report.getMessage(), report);
+            }
+        }
         final List<Throwable> failing = news.stream().filter(this::fails).toList();
         if (!failing.isEmpty())
         {

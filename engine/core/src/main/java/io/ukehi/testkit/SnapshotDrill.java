@@ -18,6 +18,8 @@ final class SnapshotDrill
     static final long MAX_BYTES = 32 * 1024 * 1024;
 
     private final Supplier<MemberInMemory<?>> starter;
+    /** The version of the tester's last restart. */
+    private int version;
     /** The members that repeat the steps, one for each count of snapshots. */
     private final List<MemberInMemory<?>> writers = new ArrayList<>();
 
@@ -46,8 +48,10 @@ final class SnapshotDrill
     }
 
     /**
-     * Repeats the steps since the last drill, and restarts at a version.
+     * Repeats the steps since the last drill. No instance runs between two drills.
      *
+     * @param nextVersion at which the tester's members restart now. The next drill begins with the same restart,
+     *                    because all members must have the same terms and indexes.
      * @throws AssertionError with the state machine's mistake.
      */
     void run(final List<Step> steps, final int nextVersion)
@@ -58,15 +62,28 @@ final class SnapshotDrill
             {
                 writers.add(starter.get());
             }
-            repeatSteps(steps, writers.get(i), Math.max(1, Math.ceilDiv(steps.size(), SNAPSHOT_COUNTS.get(i))));
-            // The tester's members restart now, and all must have the same terms and indexes.
-            writers.get(i).restart(nextVersion);
+            else
+            {
+                writers.get(i).start(version);
+            }
+            final int stride = Math.max(1, Math.ceilDiv(steps.size(), SNAPSHOT_COUNTS.get(i)));
+            final List<MemberInMemory<?>> running = new ArrayList<>(List.of(writers.get(i)));
+            try
+            {
+                running.add(starter.get());
+                repeatSteps(steps, running.getFirst(), running.getLast(), stride);
+            }
+            finally
+            {
+                MemberInMemory.stopAll(running);
+            }
         }
+        version = nextVersion;
     }
 
-    private void repeatSteps(final List<Step> steps, final MemberInMemory<?> writer, final int stride)
+    private void repeatSteps(
+        final List<Step> steps, final MemberInMemory<?> writer, final MemberInMemory<?> follower, final int stride)
     {
-        final MemberInMemory<?> follower = starter.get();
         long bytes = 0;
         int to = 0;
         int from;
@@ -89,7 +106,6 @@ final class SnapshotDrill
             }
         }
         while (from < steps.size());
-        follower.replica.stop();
     }
 
     private void checkLoading(final Taken taken, final StateMachine follower)
@@ -109,19 +125,24 @@ final class SnapshotDrill
     private String differenceInNewInstance(final Taken taken, final SnapshotRecords loaded)
     {
         final MemberInMemory<?> empty = starter.get();
-        final String difference = taken.differenceAfterLoading(loaded, empty.machine);
-        empty.replica.stop();
-        return difference;
+        try
+        {
+            return taken.differenceAfterLoading(loaded, empty.machine);
+        }
+        finally
+        {
+            empty.stop();
+        }
     }
 
     /** What an abandoned task leaves behind shows in the next snapshot. */
     private static void abandonTasks(final StateMachine machine)
     {
-        new OpenSnapshot(machine).abandon();
+        new OpenSnapshot(machine).close();
         final OpenSnapshot begun = new OpenSnapshot(machine);
         begun.step();
         begun.step();
-        begun.abandon();
+        begun.close();
     }
 
     /** Applies steps while a task is open. The task must write the same state as if it had run without a pause. */

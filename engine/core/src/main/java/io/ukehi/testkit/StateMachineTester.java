@@ -29,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -48,6 +49,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * refused timer, the step takes effect and then throws {@link AssertionError}.
  * <p>
  * A command may be up to 1023 KiB long. The log of all commands stays in memory. A tester is not thread-safe.
+ * {@link #close()} stops its two instances. All further instances stop within the call that has started them.
  * <p>
  * The tester compares the snapshots of its two instances only if the state machine has no digest, as a cluster does. So
  * a snapshot in the order of a hash map is no mistake with a digest, but a weak digest hides what a loader forgets.
@@ -69,7 +71,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * @param <M> the type of the state machine.
  */
-public final class StateMachineTester<M extends StateMachine>
+public final class StateMachineTester<M extends StateMachine> implements AutoCloseable
 {
     private final Supplier<M> factory;
     /** The first one restarts from snapshots, the second one replays the whole log. */
@@ -110,6 +112,7 @@ public final class StateMachineTester<M extends StateMachine>
         begin(version);
         if (machine() == members.getLast().machine)
         {
+            close();
             throw new IllegalArgumentException("the factory must make a new state machine at each call");
         }
     }
@@ -118,7 +121,16 @@ public final class StateMachineTester<M extends StateMachine>
     {
         maxVersion = version;
         reports.isStrict = MemberInMemory.HIGHEST != version;
-        members = List.of(start(factory), start(factory));
+        final MemberInMemory<M> first = start(factory);
+        try
+        {
+            members = List.of(first, start(factory));
+        }
+        catch (final Throwable thrown)
+        {
+            CloseHelper.quietClose(first::stop);
+            throw thrown;
+        }
         versionDrill = new VersionDrill(factory, versionInForce());
         steps.clear();
         onStarted(Kind.START);
@@ -271,13 +283,7 @@ public final class StateMachineTester<M extends StateMachine>
      */
     public byte[] query(final byte[] query)
     {
-        final long digest = machine().stateDigest();
         final byte[] answer = compared("answers to a query", member -> List.of(member.query(query))).getFirst();
-        if (digest != machine().stateDigest())
-        {
-            throw new AssertionError("a query has changed the state machine's digest. In a cluster only one member " +
-                "gets a query, so onQuery must not change the state: send a command instead");
-        }
         lagDrill.remember(query);
         reports.takeFrom(members);
         return answer;
@@ -476,7 +482,7 @@ public final class StateMachineTester<M extends StateMachine>
         }
         final History history = HistoryFile.read(file);
         reports.add(history.replay(factory, file.toString(), commandTexts).otherReplies());
-        members.forEach(MemberInMemory::stop);
+        MemberInMemory.stopAll(members);
         history.results().forEach(result -> repeat(result.step()));
     }
 
@@ -513,6 +519,16 @@ public final class StateMachineTester<M extends StateMachine>
             throw new IllegalArgumentException("the number of JVMs must be 1 or more, but is " + count);
         }
         OtherJvm.check(record(), machine().getClass(), count);
+    }
+
+    /**
+     * Calls {@link StateMachine#onStop()} of both instances, which frees the memory of their tables. The tester takes
+     * no further steps. Further calls do nothing.
+     */
+    @Override
+    public void close()
+    {
+        MemberInMemory.stopAll(members);
     }
 
     private History record()
@@ -610,6 +626,7 @@ public final class StateMachineTester<M extends StateMachine>
     {
         return new AssertionError("two state machines got the same commands up to index " +
             members.getFirst().replica.appliedIndex() + ", but their " + text + ". Look for a clock, randomness, the " +
-            "order of a hash map, a static field, or a snapshot that leaves something out");
+            "order of a hash map, a static field, or " + (members.getFirst().hasTables() ?
+            "state outside the tables. " + MemberInMemory.KEEP_IN_TABLES : "a snapshot that leaves something out"));
     }
 }

@@ -5,6 +5,8 @@ import io.ukehi.statemachine.StateMachineException;
 import io.ukehi.statemachine.VersionNotInForceException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
@@ -18,7 +20,8 @@ final class VersionDrill
 
     private final Supplier<? extends StateMachine> factory;
     private final int firstVersion;
-    private List<MemberInMemory<?>> members;
+    /** By version. None of them runs between two drills. */
+    private Map<Integer, MemberInMemory<?>> members;
 
     /** @param firstVersion at which the test has begun. */
     VersionDrill(final Supplier<? extends StateMachine> factory, final int firstVersion)
@@ -33,34 +36,32 @@ final class VersionDrill
         final List<Throwable> found = new ArrayList<>();
         if (null == members)
         {
-            members = new ArrayList<>();
+            members = new TreeMap<>();
             for (int version = Math.max(lowestVersion, firstVersion - MAX_VERSIONS); version < firstVersion; version++)
             {
-                final MemberInMemory<?> member = new MemberInMemory<>(factory);
-                if (survives(member, List.of(new Step(Step.Kind.START, version)), found))
-                {
-                    members.add(member);
-                }
+                members.put(version, new MemberInMemory<>(factory));
             }
         }
-        members.removeIf(member -> !survives(member, steps, found));
+        members.entrySet().removeIf(entry -> !survives(entry.getValue(), entry.getKey(), steps, found));
         return found;
     }
 
-    private static boolean survives(final MemberInMemory<?> member, final List<Step> steps, final List<Throwable> found)
+    private static boolean survives(
+        final MemberInMemory<?> member, final int version, final List<Step> steps, final List<Throwable> found)
     {
         try
         {
+            member.start(version);
             steps.forEach(step -> step.runOn(member));
             return true;
         }
         catch (final StateMachineException ignore)
         {
-            member.stop();
             return false;
         }
         finally
         {
+            member.stop();
             member.reports.stream()
                 .filter(report -> report instanceof final VersionNotInForceException early && early.isRefusal())
                 .forEach(found::add);

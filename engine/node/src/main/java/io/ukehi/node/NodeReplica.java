@@ -11,6 +11,7 @@ import io.ukehi.internal.replica.StageProbe;
 import io.ukehi.internal.timing.Stage;
 import io.ukehi.internal.transport.PeerAdapter;
 import io.ukehi.internal.transport.PeerPublisher;
+import java.util.List;
 import org.agrona.DirectBuffer;
 
 /**
@@ -77,6 +78,21 @@ final class NodeReplica
             parts.clock);
         configuration = raft.configuration();
         parts.events.onConfiguration(configuration);
+        // Last, because only a node that has got this replica releases the claim.
+        claimMachine();
+    }
+
+    private void claimMachine()
+    {
+        try
+        {
+            replica.claimMachine();
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            replica.free();
+            throw new ConfigurationException(List.of(ex.getMessage()));
+        }
     }
 
     private void onPeerMessage(final DirectBuffer buffer, final int offset, final int length, final Header header)

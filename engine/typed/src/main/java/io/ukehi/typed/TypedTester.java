@@ -26,7 +26,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * @param <Q> the type of the queries.
  * @param <R> the type of the replies.
  */
-public final class TypedTester<C, Q, R>
+public final class TypedTester<C, Q, R> implements AutoCloseable
 {
     private final StateMachineTester<TypedMachine<C, Q, R>> tester;
 
@@ -198,6 +198,13 @@ public final class TypedTester<C, Q, R>
     public StateMachineTester<TypedMachine<C, Q, R>> untyped()
     {
         return tester;
+    }
+
+    /** Stops both machines, and frees the memory of their tables. See {@link StateMachineTester#close()}. */
+    @Override
+    public void close()
+    {
+        tester.close();
     }
 
     private Codecs<C, Q, R> codecs()

@@ -18,6 +18,8 @@ final class Digester implements TableDigests
 {
     /** A digest that takes longer would make a replay with many checks slow. */
     private static final long SLOW_NS = 100_000;
+    /** A digest that takes longer would delay a query noticeably. */
+    private static final long CHEAP_NS = 1_000_000;
     /** The pause between two checks is at least this multiple of the time of a digest. */
     private static final long PAUSE_PER_COST = 1000;
     private static final long UNKNOWN = 0;
@@ -193,6 +195,12 @@ final class Digester implements TableDigests
     boolean isSlow()
     {
         return costNs() > SLOW_NS;
+    }
+
+    /** Only a member with checks measures the digest, for the first time at the end of its replay. */
+    boolean isCheap()
+    {
+        return policy.isOn() && lastCostNs <= CHEAP_NS;
     }
 
     /** Names the parts of the state in which this member's last digests differ from others. */

@@ -1,5 +1,6 @@
 package io.ukehi.internal.replica;
 
+import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.internal.statemachine.CommandApplier;
 import io.ukehi.log.StorageException;
 import io.ukehi.statemachine.SnapshotTask;
@@ -18,7 +19,10 @@ final class FrozenState
 
     private final CommandApplier applier;
     private final RecordWriter writer;
-    private final SnapshotTask task;
+    private final CheckedTask task;
+    private final SnapshotManifest manifest;
+    /** The state machine's part of the manifest's digest. */
+    private final long machineDigest;
     private final UnsafeBuffer sessions;
     private final int sessionsLength;
     /** Null if there are none. */
@@ -30,23 +34,26 @@ final class FrozenState
     private final UnsafeBuffer description;
     private int sessionsWritten;
     private boolean isTaskOpen = true;
-    private boolean hasFailed;
     /** Of the records that are being written. */
     private int kind = RecordWriter.SESSIONS;
 
     /**
      * @param task     of the state machine.
+     * @param manifest has the index and the digest of the state.
      * @param sessions memory for the table of sessions, which nothing else uses meanwhile; enlarged if necessary.
      */
     FrozenState(
         final CommandApplier applier,
         final RecordWriter writer,
         final SnapshotTask task,
+        final SnapshotManifest manifest,
         final UnsafeBuffer sessions)
     {
         this.applier = applier;
         this.writer = writer;
-        this.task = task;
+        this.task = new CheckedTask(task, writer);
+        this.manifest = manifest;
+        this.machineDigest = manifest.stateDigest() - applier.engineDigest();
         this.sessions = sessions;
         final int maxLength = applier.sessions().maxEncodedLength();
         if (maxLength > sessions.capacity())
@@ -71,10 +78,6 @@ final class FrozenState
             {
                 writer.end();
                 return true;
-            }
-            if (RecordWriter.STATE == kind)
-            {
-                closeTask();
             }
             kind = nextKind();
             writer.kind(kind);
@@ -122,11 +125,38 @@ final class FrozenState
 
     private boolean writeState()
     {
+        final boolean isDone = runTask();
+        if (isDone)
+        {
+            closeTask();
+            checkStateIsUnchanged();
+        }
+        if (null != task.mistake())
+        {
+            // A stop would hit every member, while the log still has all that the snapshot lacks.
+            applier.report(new IllegalStateException("the node has discarded the snapshot at index " +
+                manifest.index() + ", and keeps its log, because " + task.mistake()));
+        }
+        return isDone && !task.hasFailed();
+    }
+
+    /** The member would answer from a state that no log explains. Only a state without later entries can show that. */
+    private void checkStateIsUnchanged()
+    {
+        if (0 != manifest.stateDigest() && manifest.index() == applier.appliedIndex() && !applier.isPaused() &&
+            machineDigest != applier.machineDigest())
+        {
+            throw new IllegalStateException("the state machine's digest has changed while it wrote the snapshot at " +
+                "index " + manifest.index() + ", although it has applied nothing. A snapshot task must only read the " +
+                "state. Correct the state machine, then start the member again: its log is intact");
+        }
+    }
+
+    private boolean runTask()
+    {
         try
         {
-            final boolean isWritten = task.doWork(writer);
-            hasFailed = task.hasFailed();
-            return isWritten && !hasFailed;
+            return task.doWork();
         }
         catch (final StorageException ex)
         {
@@ -145,10 +175,10 @@ final class FrozenState
         return isTaskOpen;
     }
 
-    /** Whether the state machine's task has given up. */
+    /** Whether the state machine's task has given up, or has lost a record. */
     boolean hasFailed()
     {
-        return hasFailed;
+        return task.hasFailed();
     }
 
     private void closeTask()

@@ -53,7 +53,9 @@ public final class Replayer implements AutoCloseable
     /** Starts the state machine, and loads the snapshot if there is one. */
     public void start()
     {
+        applier.claim();
         applier.start();
+        applier.checkEmpty(null != start.backup());
         if (null != start.backup())
         {
             final SnapshotManifest loaded = start.read(this::load);

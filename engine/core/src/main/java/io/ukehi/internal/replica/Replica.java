@@ -176,6 +176,18 @@ public final class Replica
         return this;
     }
 
+    /** As {@link CommandApplier#claim()}. */
+    public void claimMachine()
+    {
+        applier.claim();
+    }
+
+    /** Checks every command and query of the state machine, where a node checks only some. */
+    public void checkEachCall()
+    {
+        applier.spotChecks().checkEachCall();
+    }
+
     /** Starts the state machine. Once, before anything else. */
     public void start()
     {
@@ -185,6 +197,7 @@ public final class Replica
         Invariant.check(null != newest || log.firstIndex() <= 1,
             "the log goes on where the state ends", 0, log.firstIndex());
         applier.start();
+        applier.checkEmpty(null != newest);
         snapshots.schemas.start(snapshots.newestIndex());
         checks.start();
         if (null != newest)

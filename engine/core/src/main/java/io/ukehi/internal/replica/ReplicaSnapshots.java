@@ -459,7 +459,7 @@ final class ReplicaSnapshots
             index, applier.appliedTerm(), applier.appliedToken(), applier.appliedClusterTimeNs(),
             applier.stateDigest(), log.frameCrcAt(index), 1, 0, members.toBytes());
         writer = new RecordWriter(output);
-        frozen = new FrozenState(applier, writer, task, sessions);
+        frozen = new FrozenState(applier, writer, task, manifest, sessions);
         return 1;
     }
 

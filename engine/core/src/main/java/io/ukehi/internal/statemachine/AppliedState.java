@@ -54,6 +54,7 @@ final class AppliedState
 
     private final EntryCursor entry;
     final EngineServices services;
+    final SpotChecks spotChecks;
 
     /** @param entry that is being applied. */
     AppliedState(
@@ -65,6 +66,7 @@ final class AppliedState
         this.stateMachine = stateMachine;
         this.entry = entry;
         this.services = services;
+        this.spotChecks = new SpotChecks(stateMachine, services);
         this.calls = new FailedCalls(entry);
         this.header = new EntryHeader(entry);
         this.reply = new ReplyBuffer(maxReplyLength);
@@ -79,12 +81,20 @@ final class AppliedState
         final long sessionId, final long correlationId, final SessionState session, final int offset, final int length)
     {
         header.from(sessionId, correlationId, session);
-        reply.clear();
         if (begin(Callback.COMMAND, entry.index()))
         {
             try
             {
-                stateMachine.onCommand(header, entry.buffer(), offset, length, reply);
+                reply.open();
+                if (spotChecks.isCommandDue())
+                {
+                    spotChecks.onCommand(header, entry.buffer(), offset, length, reply);
+                }
+                else
+                {
+                    stateMachine.onCommand(header, entry.buffer(), offset, length, reply);
+                }
+                reply.close();
                 services.close();
                 watcher.onReply(reply.content, reply.length());
                 return true;
@@ -235,7 +245,37 @@ final class AppliedState
      */
     boolean query(final DirectBuffer buffer, final int offset, final int length)
     {
-        reply.clear();
+        if (!spotChecks.isQueryDue())
+        {
+            return ask(buffer, offset, length);
+        }
+        final long digest = digest();
+        try
+        {
+            return ask(buffer, offset, length);
+        }
+        finally
+        {
+            spotChecks.afterQuery(digest, digest());
+        }
+    }
+
+    /** As {@link StateMachine#stateDigest()}. */
+    long digest()
+    {
+        try
+        {
+            return stateMachine.stateDigest();
+        }
+        catch (final Throwable thrown)
+        {
+            throw failure("stateDigest", thrown);
+        }
+    }
+
+    private boolean ask(final DirectBuffer buffer, final int offset, final int length)
+    {
+        reply.open();
         try
         {
             return stateMachine.onQuery(index, buffer, offset, length, reply);
@@ -244,6 +284,10 @@ final class AppliedState
         {
             throw new QueryFailedException(
                 new String(QueryFailure.encode(thrown), StandardCharsets.UTF_8), index, thrown);
+        }
+        finally
+        {
+            reply.close();
         }
     }
 

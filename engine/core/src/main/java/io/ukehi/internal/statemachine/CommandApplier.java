@@ -22,6 +22,7 @@ import io.ukehi.statemachine.StateMachineException;
 import io.ukehi.statemachine.TableDigests;
 import io.ukehi.statemachine.UnknownEntryTypeException;
 import io.ukehi.statemachine.UnknownRulesException;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
@@ -81,6 +82,8 @@ public final class CommandApplier
     private long appliedBytes = 0;
     private final AppliedLimits appliedLimits;
     private final MachineSchema schema;
+    /** Null unless {@link #claim()} was called. */
+    private MachineClaim claim;
     private boolean started = false;
     private boolean isWaitingForRepair;
     private boolean isFrozen;
@@ -127,6 +130,16 @@ public final class CommandApplier
             AppliedState.APPLY_DECISION.equals(frame.getMethodName()));
     }
 
+    /**
+     * Claims the state machine object until {@link #stop()} or {@link #free()}. Before {@link #start()}.
+     *
+     * @throws IllegalArgumentException if the object has state, and another applier of this process has claimed it.
+     */
+    public void claim()
+    {
+        claim = new MachineClaim(state.stateMachine);
+    }
+
     /** Starts the state machine with an empty state. Entries follow from the first one on, or a {@link #restore}. */
     public void start()
     {
@@ -139,6 +152,31 @@ public final class CommandApplier
     public MachineSchema schema()
     {
         return schema;
+    }
+
+    /**
+     * Checks that a claimed state machine has no state from an earlier use. Right after {@link #start()}.
+     *
+     * @param isReplaced whether a snapshot is about to replace the state.
+     */
+    public void checkEmpty(final boolean isReplaced)
+    {
+        if (null != claim)
+        {
+            claim.onStarted(state, isReplaced);
+        }
+    }
+
+    /** Checks some commands and queries of the state machine. */
+    public SpotChecks spotChecks()
+    {
+        return state.spotChecks;
+    }
+
+    /** Tells the operator of a mistake of the state machine that does not stop the node. */
+    public void report(final Throwable problem)
+    {
+        listener.onReported(problem);
     }
 
     /** Makes the state machine freeze its state: see {@link StateMachine#onTakeSnapshot()}. */
@@ -228,7 +266,8 @@ public final class CommandApplier
         forgetFailure();
         firedBeforePause = 0;
         state.services.closing.clear();
-        return state.get("onLoadSnapshot", state.stateMachine::onLoadSnapshot);
+        return state.get("onLoadSnapshot", () -> Objects.requireNonNull(
+            state.stateMachine.onLoadSnapshot(), "it returned null, but must return a loader for the snapshot"));
     }
 
     /**
@@ -281,6 +320,7 @@ public final class CommandApplier
     {
         Invariant.check(started, "an applier is started before it applies");
         Invariant.check(!state.isBlocked, "nothing is applied from within apply, nor after a failure", state.index);
+        state.reply.reportLateUse(state.services);
         if (commitIndex <= state.index || null != undecidedFailure())
         {
             return 0;
@@ -419,14 +459,7 @@ public final class CommandApplier
     /** As {@link StateMachine#stateDigest()}. */
     public long machineDigest()
     {
-        try
-        {
-            return state.stateMachine.stateDigest();
-        }
-        catch (final Throwable thrown)
-        {
-            throw state.failure("stateDigest", thrown);
-        }
+        return state.digest();
     }
 
     /** As {@link StateMachine#tableDigests}. */
@@ -478,17 +511,33 @@ public final class CommandApplier
     /** Stops the state machine if it was started. Nothing is applied afterwards. */
     public void stop()
     {
-        if (started)
+        try
         {
-            started = false;
-            keys.clear();
-            state.run("onStop", state.stateMachine::onStop);
+            if (started)
+            {
+                started = false;
+                keys.clear();
+                state.run("onStop", state.stateMachine::onStop);
+            }
+        }
+        finally
+        {
+            release();
+        }
+    }
+
+    private void release()
+    {
+        if (null != claim)
+        {
+            claim.release();
         }
     }
 
     /** Frees the direct memory of replies and messages, after {@link #stop()}. */
     public void free()
     {
+        release();
         DirectBuffers.free(state.reply.content);
         pushes().pages.free();
     }

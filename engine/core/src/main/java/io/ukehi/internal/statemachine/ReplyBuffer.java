@@ -1,19 +1,30 @@
 package io.ukehi.internal.statemachine;
 
+import io.ukehi.internal.assertion.SuspectedMistake;
 import io.ukehi.internal.os.DirectBuffers;
 import io.ukehi.statemachine.Reply;
+import io.ukehi.statemachine.Services;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The reply buffer of an applier: direct memory of the full length from the start. So no reply waits for an allocation,
  * and a reply that is too long fails on every replica, not only on one that is short of memory.
+ * <p>
+ * A state machine that keeps the reply and fills it after its call would overwrite the answer to another client. Such
+ * a use changes nothing here, and is reported. An exception could stop every member, or get lost on another thread.
  */
 final class ReplyBuffer implements Reply
 {
+    /** In place of the requested capacity, between two calls. */
+    private static final int CLOSED = -1;
+
     final UnsafeBuffer content;
-    private int requested;
+    private int requested = CLOSED;
     private int length;
+    /** The first use after a call, by any thread; null if there was none. */
+    private volatile Throwable lateUse;
+    private boolean hasReported;
 
     ReplyBuffer(final int maxLength)
     {
@@ -24,10 +35,43 @@ final class ReplyBuffer implements Reply
         content = DirectBuffers.allocate(maxLength);
     }
 
-    void clear()
+    /** A call of the state machine begins, with an empty reply. */
+    void open()
     {
         requested = 0;
         length = 0;
+    }
+
+    /** The call has ended. */
+    void close()
+    {
+        requested = CLOSED;
+    }
+
+    /** The call has failed or was skipped, so there is no reply. */
+    void clear()
+    {
+        requested = CLOSED;
+        length = 0;
+    }
+
+    void reportLateUse(final Services reports)
+    {
+        if (!hasReported && null != lateUse)
+        {
+            hasReported = true;
+            reports.report(lateUse);
+        }
+    }
+
+    private void onLateUse()
+    {
+        if (null == lateUse)
+        {
+            lateUse = new SuspectedMistake("the state machine has used a Reply after its call had returned. That " +
+                "client has got an empty reply, and another one may get these bytes. Fill the reply within onCommand " +
+                "or onQuery, and send later results with Services.push");
+        }
     }
 
     @Override
@@ -39,6 +83,11 @@ final class ReplyBuffer implements Reply
                 "a reply of " + capacity + " bytes is not within 0.." + content.capacity() +
                 ": set ukehi.max.reply.length high enough, and alike on all members");
         }
+        if (CLOSED == requested)
+        {
+            onLateUse();
+            return new UnsafeBuffer(new byte[capacity]);
+        }
         requested = Math.max(requested, capacity);
         return content;
     }
@@ -48,6 +97,11 @@ final class ReplyBuffer implements Reply
     {
         if (newLength < 0 || newLength > requested)
         {
+            if (CLOSED == requested)
+            {
+                onLateUse();
+                return;
+            }
             throw new IllegalArgumentException("Reply.length(" + newLength + ") is not within the " + requested +
                 " bytes of its buffer: call Reply.buffer with the length first, or use Reply.put");
         }

@@ -1,0 +1,143 @@
+package io.ukehi.internal.statemachine;
+
+import io.ukehi.internal.assertion.SuspectedMistake;
+import io.ukehi.statemachine.StateMachine;
+import java.lang.ref.Reference;
+import java.lang.ref.ReferenceQueue;
+import java.lang.ref.WeakReference;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * The use of a state machine object by a node, a replay or the test kit. Each of them applies its log from an empty
+ * state, so an object that has served another one would count commands twice. The process therefore remembers the
+ * objects that it has started, and the digest with which each began.
+ * <pre>
+ *   The object                  Has a digest                     Has none, but has fields
+ *   is in use                   refused, if it has fields        reported
+ *   was in use                  refused, if the digest differs   reported
+ * </pre>
+ * So a machine without state, and one that resets itself, may be used again. Each of the {@link MachineLayers} counts
+ * on its own, because a new wrapper may hide an old machine. Any thread may make a claim.
+ */
+final class MachineClaim
+{
+    private static final String REMEDY =
+        "Create a new state machine for each launch and each group, and at each call of a test's factory";
+
+    private static final Map<Key, Uses> USES = new ConcurrentHashMap<>();
+    private static final ReferenceQueue<StateMachine> COLLECTED = new ReferenceQueue<>();
+
+    private final List<Layer> layers = new ArrayList<>();
+
+    /** Compares by identity, because a machine's own equals and hashCode may depend on its state. */
+    private static final class Key extends WeakReference<StateMachine>
+    {
+        private final int hash;
+
+        Key(final StateMachine machine)
+        {
+            super(machine, COLLECTED);
+            hash = System.identityHashCode(machine);
+        }
+
+        @Override
+        public boolean equals(final Object other)
+        {
+            return this == other || other instanceof final Key key && !refersTo(null) && refersTo(key.get());
+        }
+
+        @Override
+        public int hashCode()
+        {
+            return hash;
+        }
+    }
+
+    private static final class Uses
+    {
+        final AtomicInteger claimCount = new AtomicInteger();
+        /** Null before the first start. */
+        volatile Long emptyDigest;
+    }
+
+    private record Layer(StateMachine machine, Uses uses, boolean isShared)
+    {
+        String name()
+        {
+            return "the state machine " + machine.getClass().getName();
+        }
+    }
+
+    /**
+     * Claims a state machine without calling it, because it may be running on another thread.
+     *
+     * @throws IllegalArgumentException if it has state, and is in use.
+     */
+    MachineClaim(final StateMachine outermost)
+    {
+        for (Reference<?> key = COLLECTED.poll(); null != key; key = COLLECTED.poll())
+        {
+            USES.remove(key);
+        }
+        for (final StateMachine machine : MachineLayers.of(outermost))
+        {
+            final Uses uses = USES.computeIfAbsent(new Key(machine), key -> new Uses());
+            final Layer layer = new Layer(machine, uses, uses.claimCount.incrementAndGet() > 1);
+            layers.add(layer);
+            if (layer.isShared && MachineLayers.hasOwnDigest(machine) && MachineLayers.canHoldState(machine))
+            {
+                release();
+                throw new IllegalArgumentException(layer.name() + " is in use by another node, so the commands of " +
+                    "both would change one state. " + REMEDY);
+            }
+        }
+    }
+
+    /**
+     * Checks that the state is empty after {@code onStart}, where the machine may have reset itself.
+     *
+     * @param isReplaced whether a snapshot is about to replace the state. The digest is checked after that.
+     * @throws IllegalStateException if the machine still has the state of an earlier use.
+     */
+    void onStarted(final AppliedState state, final boolean isReplaced)
+    {
+        Layer doubtful = null;
+        // The innermost comes first, because the wrappers only pass its digest on.
+        for (final Layer layer : layers.reversed())
+        {
+            final Long emptyDigest = layer.uses.emptyDigest;
+            final long digest = layer.isShared ? 0 : state.get("stateDigest", layer.machine::stateDigest);
+            if (!layer.isShared && null == emptyDigest)
+            {
+                layer.uses.emptyDigest = digest;
+            }
+            else if (!layer.isShared && digest != emptyDigest && !isReplaced)
+            {
+                throw new IllegalStateException(layer.name() + " was started before, and its digest shows that it " +
+                    "still has that state, so it would apply the log twice. The data directory is intact. " + REMEDY);
+            }
+            else if (null == doubtful && 0 == digest && MachineLayers.canHoldState(layer.machine))
+            {
+                doubtful = layer;
+            }
+        }
+        if (null != doubtful)
+        {
+            state.services.report(new SuspectedMistake(doubtful.name() + (doubtful.isShared ?
+                " is in use by another node. If it has state, the commands of both change it" :
+                " was started before. Unless it has reset its state, it applies the log twice") +
+                ", and its answers are wrong. No digest tells the node whether that is so. " + REMEDY));
+        }
+    }
+
+    /** Ends the use. Further calls do nothing. */
+    void release()
+    {
+        layers.forEach(layer -> layer.uses.claimCount.decrementAndGet());
+        layers.clear();
+    }
+}

@@ -1,0 +1,146 @@
+package io.ukehi.internal.statemachine;
+
+import io.ukehi.statemachine.CommandHeader;
+import io.ukehi.statemachine.Reply;
+import io.ukehi.statemachine.Services;
+import io.ukehi.statemachine.StateMachine;
+import java.util.Arrays;
+import java.util.function.BooleanSupplier;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Checks that a command leaves its bytes in the log as they are, and that a query leaves the digest as it is. Either
+ * check costs as much as a short call. So a node checks the first calls after its start and then one in thousands,
+ * and the test kit checks all. Duty-cycle thread; allocates only for a longer command than before, or for a report.
+ */
+public final class SpotChecks
+{
+    private static final int FIRST_CALLS = 256;
+    /** A prime, so that calls of several kinds that take turns are all met. */
+    private static final int INTERVAL = 4093;
+    /** The check compares only so many bytes of a command, so that it needs little memory. */
+    private static final int MAX_COMPARED_LENGTH = 64 * 1024;
+
+    /** The report of a broken rule. No test may allow it. */
+    public static final class Finding extends IllegalStateException
+    {
+        private static final long serialVersionUID = 1L;
+
+        private Finding(final String message)
+        {
+            super(message);
+        }
+    }
+
+    /** Whether the state machine's digest takes so little time that a query may wait for it. */
+    public BooleanSupplier isDigestCheap = () -> false;
+
+    private final StateMachine machine;
+    private final Services reports;
+    private byte[] before = new byte[0];
+    private byte[] after = new byte[0];
+    private final UnsafeBuffer copy = new UnsafeBuffer(before);
+    private boolean isForEachCall;
+    private boolean changesCommands;
+    /** The calls until the next check; 0 or less during the first calls. */
+    private int commandsLeft;
+    private int queriesLeft;
+
+    SpotChecks(final StateMachine machine, final Services reports)
+    {
+        this.machine = machine;
+        this.reports = reports;
+    }
+
+    /** Checks every call from now on, whatever that costs. */
+    public void checkEachCall()
+    {
+        isForEachCall = true;
+    }
+
+    /** Counts a command. Returns whether it must pass through {@link #onCommand}. */
+    boolean isCommandDue()
+    {
+        return --commandsLeft <= 0;
+    }
+
+    /** Applies a command. A machine that has once changed the bytes gets only copies from then on. */
+    void onCommand(
+        final CommandHeader header, final DirectBuffer log, final int offset, final int length, final Reply reply)
+    {
+        commandsLeft = changesCommands ? 0 : next(commandsLeft);
+        final int copiedLength = changesCommands ? length : Math.min(length, MAX_COMPARED_LENGTH);
+        before = read(log, offset, copiedLength, before);
+        if (changesCommands)
+        {
+            copy.wrap(before, 0, length);
+            machine.onCommand(header, copy, 0, length, reply);
+            return;
+        }
+        try
+        {
+            machine.onCommand(header, log, offset, length, reply);
+        }
+        finally
+        {
+            restoreIfChanged(header.index(), log, offset, copiedLength);
+        }
+    }
+
+    private static byte[] read(final DirectBuffer log, final int offset, final int length, final byte[] memory)
+    {
+        final byte[] bytes = length <= memory.length ? memory : new byte[Math.max(length, 2 * memory.length)];
+        log.getBytes(offset, bytes, 0, length);
+        return bytes;
+    }
+
+    private void restoreIfChanged(final long index, final DirectBuffer log, final int offset, final int length)
+    {
+        after = read(log, offset, length, after);
+        if (!Arrays.equals(before, 0, length, after, 0, length))
+        {
+            new UnsafeBuffer(log).putBytes(offset, before, 0, length);
+            changesCommands = true;
+            commandsLeft = 0;
+            reports.report(new Finding("the state machine has written into the buffer of command " +
+                index + ", which is the log itself. The node has restored these bytes, and passes copies from now " +
+                "on. But it checks only some commands, so onCommand must not change its buffer: copy the bytes first"));
+        }
+    }
+
+    /** Counts a query. Returns whether the digest must be taken before and after it, for {@link #afterQuery}. */
+    boolean isQueryDue()
+    {
+        if (queriesLeft > 1)
+        {
+            queriesLeft--;
+            return false;
+        }
+        if (!isForEachCall && !isDigestCheap.getAsBoolean())
+        {
+            return false;
+        }
+        queriesLeft = next(queriesLeft - 1);
+        return true;
+    }
+
+    void afterQuery(final long digestBefore, final long digestAfter)
+    {
+        if (digestBefore != digestAfter)
+        {
+            reports.report(new Finding("a query has changed the state machine's digest. Only one member gets a " +
+                "query, and no log has it, so onQuery must not change the state: send a command instead"));
+        }
+    }
+
+    /** The count runs from 0 down through the first calls. Later it runs from the interval down to 0. */
+    private int next(final int left)
+    {
+        if (isForEachCall)
+        {
+            return 0;
+        }
+        return left < 0 && left > -FIRST_CALLS ? left : INTERVAL;
+    }
+}

@@ -1,0 +1,157 @@
+package io.ukehi.internal.replica;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ukehi.log.StorageException;
+import io.ukehi.statemachine.SnapshotTask;
+import io.ukehi.statemachine.SnapshotWriter;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The cases that depend on where a node's writer refuses a record, which a test with real nodes cannot choose. */
+class CheckedTaskTest implements CheckedTask.Target
+{
+    private static final int ROOM = 7;
+    private static final int LENGTH = 1000;
+
+    private final ArrayDeque<Long> rows = new ArrayDeque<>(LongStream.range(0, 100).boxed().toList());
+    private final List<Long> written = new ArrayList<>();
+    private final UnsafeBuffer record = new UnsafeBuffer(new byte[LENGTH]);
+    /** The records differ only here. */
+    private int valueOffset;
+    private boolean keepsParts;
+    private boolean hasRefused;
+    private boolean isDiskBroken;
+    private int room;
+
+    @Override
+    public boolean write(final DirectBuffer buffer, final int offset, final int length)
+    {
+        if (isDiskBroken)
+        {
+            throw new StorageException("broken");
+        }
+        hasRefused = room-- <= 0;
+        return !hasRefused && written.add(buffer.getLong(offset + valueOffset));
+    }
+
+    @Override
+    public boolean isWithinRecord()
+    {
+        return keepsParts && hasRefused;
+    }
+
+    private boolean offer(final SnapshotWriter writer, final long row)
+    {
+        record.putLong(valueOffset, row);
+        return writer.write(record, 0, LENGTH);
+    }
+
+    /** Returns the task's mistake. */
+    private String run(final SnapshotTask task)
+    {
+        final CheckedTask checked = new CheckedTask(task, this);
+        do
+        {
+            room = ROOM;
+        }
+        while (!checked.doWork() && !checked.hasFailed());
+        checked.close();
+        return checked.mistake();
+    }
+
+    /** A task that takes each refused row out of its turn, and puts it last or drops it. */
+    private SnapshotTask passingOver(final boolean isPutLast)
+    {
+        return writer ->
+        {
+            while (!rows.isEmpty())
+            {
+                final long row = rows.remove();
+                if (!offer(writer, row))
+                {
+                    rows.addAll(isPutLast ? List.of(row) : List.of());
+                    return false;
+                }
+            }
+            return true;
+        };
+    }
+
+    @Test
+    void shouldAcceptATaskWhenItWritesRefusedRecordsLast()
+    {
+        final List<Long> all = List.copyOf(rows);
+        assertNull(run(passingOver(true)));
+        assertEquals(all, written.stream().sorted().toList());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, LENGTH - Long.BYTES})
+    void shouldFailWhenAnotherRecordWouldContinueABegunOne(final int differingOffset)
+    {
+        keepsParts = true;
+        valueOffset = differingOffset;
+        assertTrue(run(passingOver(true)).contains("offered other bytes"));
+    }
+
+    @Test
+    void shouldFailWhenEqualRecordsWouldHideTheDroppedOnes()
+    {
+        rows.clear();
+        LongStream.range(0, 100).forEach(place -> rows.add(place % 2));
+        assertTrue(run(passingOver(false)).contains("offered other bytes"));
+    }
+
+    @Test
+    void shouldFailWhenATaskRepeatsOnlyTheFirstOfSeveralRefusedRecords()
+    {
+        final String mistake = run(writer ->
+        {
+            final List<Long> refused = rows.stream().filter(row -> !offer(writer, row)).toList();
+            rows.clear();
+            refused.stream().limit(1).forEach(rows::add);
+            return rows.isEmpty();
+        });
+        assertTrue(mistake.contains("said that it was done"), mistake);
+    }
+
+    @Test
+    void shouldNameNoMistakeWhenATaskGivesUpAfterARefusal()
+    {
+        assertNull(run(new SnapshotTask()
+        {
+            @Override
+            public boolean doWork(final SnapshotWriter writer)
+            {
+                assertFalse(rows.stream().allMatch(row -> offer(writer, row)));
+                return true;
+            }
+
+            @Override
+            public boolean hasFailed()
+            {
+                return true;
+            }
+        }));
+    }
+
+    @Test
+    void shouldThrowTheFailureOfTheDiskWhenATaskHasCaughtIt()
+    {
+        isDiskBroken = true;
+        assertThrows(StorageException.class,
+            () -> run(writer -> null != assertThrows(StorageException.class, () -> offer(writer, 1))));
+    }
+}
