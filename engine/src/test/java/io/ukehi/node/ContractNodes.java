@@ -114,6 +114,15 @@ final class ContractNodes implements AutoCloseable
         assertEquals(List.of(), first.errors());
     }
 
+    /** Two nodes run one machine that always answers 7, and go on. The later one cannot rule out that it has state. */
+    void sharesSeven(final StateMachine machine)
+    {
+        launchSecond(machine).submit(PlainAccounts.bytes(0)).join();
+        assertEquals(7, launch(machine).open(0));
+        reports("If it has state");
+        assertTrue(second.node(1).submit(PlainAccounts.bytes(0)).join().isCommitted());
+    }
+
     /** In a cluster of three, member 3 stops once its state differs, and the others go on. */
     void stopsThirdMember(final IntFunction<StateMachine> machines) throws IOException
     {

@@ -4,6 +4,7 @@ import static io.ukehi.Await.await;
 import static io.ukehi.node.ContractNodes.ACCOUNTS;
 import static io.ukehi.node.ContractNodes.assertNames;
 import static io.ukehi.node.ContractNodes.assertStops;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -25,6 +26,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Named;
@@ -110,14 +112,51 @@ class StateMachineContractTest
                 return writer.write(row, 0, TOO_LONG);
             }
         }).stops("0 bytes to 4 MiB").hasLostNothing()),
-        rule("a task writes only on its thread", nodes -> nodes.beginSnapshot(new PlainAccounts()
+        rule("a task may split a long record", nodes ->
+            nodes.takeSnapshot(new SplitAccounts(0, 0)).launch(new SplitAccounts(0, 0)).isUnharmed(ACCOUNTS)),
+        rule("the pieces of a record may have headers", nodes ->
+            nodes.takeSnapshot(new SplitAccounts(4, 0)).launch(new SplitAccounts(4, 0)).isUnharmed(ACCOUNTS)),
+        rule("a task writes all pieces of a record", nodes -> nodes.beginSnapshot(new SplitAccounts(0, 1))
+            .reports("has caught an exception of SnapshotWriter.write").hasLostNothing()),
+        rule("a task does not repeat accepted records", nodes -> nodes.beginSnapshot(new PlainAccounts()
+        {
+            @Override
+            boolean write(final SnapshotWriter writer, final int place)
+            {
+                final boolean isWritten = super.write(writer, place);
+                next -= isWritten ? 0 : 1;
+                return isWritten;
+            }
+        }).reports("SnapshotWriter.write returned false").hasLostNothing()),
+        rule("a task writes only during its calls", nodes -> nodes.beginSnapshot(new PlainAccounts()
+        {
+            private SnapshotWriter kept;
+
+            @Override
+            boolean writeRows(final SnapshotWriter writer)
+            {
+                kept = writer;
+                return false;
+            }
+
+            @Override
+            public int doBackgroundWork(final long nowNs)
+            {
+                if (null != kept)
+                {
+                    CompletableFuture.supplyAsync(() -> write(kept, 0)).exceptionally(thrown -> false).join();
+                }
+                return 0;
+            }
+        }).reports("on another thread").hasLostNothing()),
+        rule("a task may wait for a thread that writes", nodes -> nodes.takeSnapshot(new PlainAccounts()
         {
             @Override
             boolean writeRows(final SnapshotWriter writer)
             {
                 return CompletableFuture.supplyAsync(() -> super.writeRows(writer)).join();
             }
-        }).reports("on another thread").hasLostNothing()),
+        }).launch(new PlainAccounts()).isUnharmed(ACCOUNTS)),
         rule("a writer is not used after its task", nodes ->
         {
             nodes.takeSnapshot(new PlainAccounts()
@@ -155,7 +194,26 @@ class StateMachineContractTest
                 }
                 return ids.isEmpty();
             }
-        }).stops("must only read the state").hasLostNothing()),
+        }).stops("A snapshot task, onQuery and doBackgroundWork must only read the state").hasLostNothing()),
+        rule("a digest may be slow", nodes ->
+        {
+            final AtomicInteger countAtEnd = new AtomicInteger();
+            nodes.takeSnapshot(new PlainAccounts.Digested()
+            {
+                @Override
+                public long stateDigest()
+                {
+                    if (StackWalker.getInstance().walk(
+                        frames -> frames.anyMatch(frame -> frame.getClassName().endsWith(".FrozenState"))))
+                    {
+                        countAtEnd.incrementAndGet();
+                    }
+                    assertDoesNotThrow(() -> Thread.sleep(11));
+                    return super.stateDigest();
+                }
+            });
+            assertEquals(0, countAtEnd.get());
+        }),
         rule("a task may offer records in vain", nodes -> nodes.takeSnapshot(new PlainAccounts()
         {
             @Override
@@ -342,6 +400,23 @@ class StateMachineContractTest
             }).open(1);
             kept.join().put(new byte[1]);
             assertEquals(1, nodes.open(0));
+            nodes.reports("used a Reply after its call");
+        }),
+        rule("a reply is not filled within a later call", nodes ->
+        {
+            nodes.launch(new PlainAccounts()
+            {
+                private Reply kept;
+
+                @Override
+                void afterCommand(final UnsafeBuffer command, final Reply reply)
+                {
+                    kept = null == kept ? reply : kept;
+                    super.afterCommand(command, kept);
+                }
+            }).open(1);
+            // Members check different calls, so the check must not change the answer.
+            assertEquals(2, nodes.open(1));
             nodes.reports("used a Reply after its call");
         }),
         rule("a command is read-only", nodes ->
@@ -666,11 +741,41 @@ class StateMachineContractTest
         }),
         rule("groups share no machine", nodes ->
         {
-            final StateMachine machine = new PlainAccounts.Digested();
+            final StateMachine machine = new TableAccounts();
             assertNames("is in use by another node", assertThrows(ConfigurationException.class,
                 () -> UkehiGroups.launch(id -> nodes.second.context(1).groups(2).stateMachine(machine))));
-            nodes.launch(machine).isUnharmed(0);
+            // The failed launch has given up its claim.
+            assertDoesNotThrow(() -> nodes.launch(machine));
         }),
+        rule("two nodes share no machine that is still empty", nodes ->
+        {
+            final StateMachine machine = new PlainAccounts.Digested();
+            final UkehiNode other = nodes.launchSecond(machine);
+            nodes.second.awaitLeader();
+            nodes.launch(machine);
+            await(() -> !nodes.first.errors().isEmpty());
+            assertNames("is in use by another node", nodes.first.errors().getFirst());
+            other.submit(PlainAccounts.bytes(1)).join();
+            assertStops("is in use by another node", other);
+            nodes.node.submit(PlainAccounts.bytes(0));
+            nodes.stops("is in use by another node");
+        }),
+        rule("a proxy without state may be shared", nodes ->
+            nodes.sharesSeven(hidden((header, in, offset, length, reply) -> reply.put(PlainAccounts.bytes(7))))),
+        rule("a machine with a constant digest may be shared", nodes -> nodes.sharesSeven(new PlainAccounts()
+        {
+            @Override
+            void afterCommand(final UnsafeBuffer command, final Reply reply)
+            {
+                reply.put(bytes(7));
+            }
+
+            @Override
+            public long stateDigest()
+            {
+                return 1;
+            }
+        })),
         rule("a replay does not get the machine of a node", nodes ->
         {
             final StateMachine machine = new PlainAccounts.Digested();

@@ -161,9 +161,8 @@ final class MutantCatalogue
             "if (isExpected(record, command.expectation, command.expectedOffset, command.expectedLength))",
             "if (true)");
         add(45, "an entry is applied twice", "internal/statemachine/AppliedState",
-            "            stateMachine.onCommand(header, entry.buffer(), offset, length, reply);\n",
-            "            stateMachine.onCommand(header, entry.buffer(), offset, length, reply);\n" +
-            "            stateMachine.onCommand(header, entry.buffer(), offset, length, reply);\n");
+            "if (spotChecks.isCommandDue())",
+            "stateMachine.onCommand(header, entry.buffer(), offset, length, reply); if (spotChecks.isCommandDue())");
     }
 
     private static void logWriting()

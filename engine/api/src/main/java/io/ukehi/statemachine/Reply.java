@@ -7,7 +7,10 @@ import org.agrona.MutableDirectBuffer;
  * The answer to one command. The node reuses this object, and empties it before each {@link StateMachine#onCommand}.
  * Every replica builds the reply, but only the leader sends it.
  * <p>
- * Fill it before the call returns. A later use has no effect on that answer, and the node reports it.
+ * Fill it before the call returns, and keep neither it nor its buffer. A later use has no effect on that answer, and
+ * during a later call it changes the answer to another client. The node reports a use of this object between two calls.
+ * It reports a use during a later call only if the object comes from a call that it checks, such as its first 256
+ * commands. It cannot see a write into a kept buffer.
  */
 public interface Reply
 {

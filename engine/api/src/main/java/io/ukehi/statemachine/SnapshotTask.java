@@ -2,7 +2,7 @@ package io.ukehi.statemachine;
 
 /**
  * Writes a frozen state as a snapshot: see {@link StateMachine#onTakeSnapshot()}. The node calls it on its duty-cycle
- * thread. The task must only read the state. A node stops if it sees that the task has changed the digest.
+ * thread. The task must only read the state. A node stops if it sees that the digest has changed meanwhile.
  */
 public interface SnapshotTask
 {

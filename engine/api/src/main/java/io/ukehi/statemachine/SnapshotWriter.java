@@ -4,10 +4,15 @@ import org.agrona.DirectBuffer;
 
 /**
  * Receives the records of a {@link SnapshotTask}. A {@link SnapshotLoader} gets them back in the same order. Use it
- * only within {@link SnapshotTask#doWork}, on the calling thread.
+ * only while {@link SnapshotTask#doWork} runs.
  * <p>
  * If a task does not repeat a refused record with the same bytes, or catches an exception of {@link #write}, the
- * snapshot would lack a record. The node then discards the snapshot, keeps its log, and tells its error handler.
+ * snapshot would lack a record. If it goes back to an accepted record after a refusal, the snapshot would have that one
+ * twice. The node then discards the snapshot, keeps its log, and tells its error handler. If it cannot tell whether a
+ * record was accepted before, it keeps the snapshot and reports its doubt.
+ * <p>
+ * A task may catch the exception for a record of up to 64 MiB that is too long, if it then writes all these bytes in
+ * order, in pieces of at least 16 bytes with headers of at most 64 bytes.
  */
 public interface SnapshotWriter
 {

@@ -14,9 +14,10 @@ import org.agrona.DirectBuffer;
  * stops the node, unless it comes from {@link #onQuery} or the state machine can {@linkplain #undoCallback undo} it.
  * <p>
  * <b>Give each node a new object</b>, also when you launch a node again, because a node replays its log from an empty
- * state. A launch fails if another node is running an object that has fields and a {@link #stateDigest() digest}. A
- * node stops if the digest after {@link #onStart()} differs from that at the object's first start, unless a snapshot
- * is about to replace the state. If an object with fields has no digest, the node can only report its second use.
+ * state. A launch fails if another node is running the object, and its {@link #stateDigest() digest} has changed. If it
+ * changes later, both nodes stop. A node also stops if the digest after {@link #onStart()} differs from that at the
+ * object's first start, unless a snapshot is about to replace the state. If no digest shows whether an object with
+ * fields has state, the node can only report its second use.
  * <p>
  * To wrap another state machine, extend {@link ForwardingStateMachine}.
  * <p>
@@ -193,8 +194,9 @@ public interface StateMachine
      * heap.
      * <p>
      * If this method changes the state, also before it throws, only the {@linkplain #stateDigest() digest} shows that.
-     * If the digest takes at most a millisecond, the node takes it before and after its first 256 queries and then one
-     * in about 4,000, and reports a change. The member keeps running until a check finds that it has diverged.
+     * If the digest takes at most a millisecond, the node takes it before and after up to 256 first queries, fewer the
+     * longer it takes, and then one in about 4,000. It reports a change. The member keeps running until a check finds
+     * that it has diverged.
      * <p>
      * The node may call this method more than once for one query of a slow client, because it does not queue the
      * answer.

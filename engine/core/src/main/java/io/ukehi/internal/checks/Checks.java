@@ -95,7 +95,7 @@ public final class Checks implements EntryWatcher
         newcomers = new Newcomers(raft, log, reports, recorder, digester, comparison);
         applier.failedCalls().follow(findings, policy.skipped());
         applier.watchBy(this);
-        applier.spotChecks().isDigestCheap = digester::isCheap;
+        applier.spotChecks().digestCostNs = digester::lastCostNs;
         raft.checks().receiveWith(this::onMessage);
         raft.checks().newcomers(newcomers);
     }

@@ -18,8 +18,6 @@ final class Digester implements TableDigests
 {
     /** A digest that takes longer would make a replay with many checks slow. */
     private static final long SLOW_NS = 100_000;
-    /** A digest that takes longer would delay a query noticeably. */
-    private static final long CHEAP_NS = 1_000_000;
     /** The pause between two checks is at least this multiple of the time of a digest. */
     private static final long PAUSE_PER_COST = 1000;
     private static final long UNKNOWN = 0;
@@ -38,6 +36,8 @@ final class Digester implements TableDigests
     private long replies;
     private boolean hasDigest;
     private boolean hasTaken;
+    /** Whether the last cost belongs to this state, and not to one that a snapshot has replaced. */
+    private boolean hasMeasured;
     private long takenNs;
     private long lastCostNs;
     private long costBeforeNs;
@@ -128,6 +128,7 @@ final class Digester implements TableDigests
     void onLoaded(final boolean isWithDigest)
     {
         hasDigest |= isWithDigest;
+        hasMeasured = false;
         digests.reset(0);
         replies = UNKNOWN;
     }
@@ -168,6 +169,7 @@ final class Digester implements TableDigests
     {
         final long beginNs = policy.clock().nanoTime();
         final long digest = applier.machineDigest();
+        hasMeasured = true;
         costBeforeNs = lastCostNs;
         lastCostNs = policy.clock().nanoTime() - beginNs;
         return digest;
@@ -197,10 +199,10 @@ final class Digester implements TableDigests
         return costNs() > SLOW_NS;
     }
 
-    /** Only a member with checks measures the digest, for the first time at the end of its replay. */
-    boolean isCheap()
+    /** The time of the last digest; {@link Long#MAX_VALUE} if it is unknown, as on a member without checks. */
+    long lastCostNs()
     {
-        return policy.isOn() && lastCostNs <= CHEAP_NS;
+        return hasMeasured ? lastCostNs : Long.MAX_VALUE;
     }
 
     /** Names the parts of the state in which this member's last digests differ from others. */

@@ -5,16 +5,21 @@ import io.ukehi.log.StorageException;
 import io.ukehi.statemachine.SnapshotTask;
 import io.ukehi.statemachine.SnapshotWriter;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.LongArrayList;
 import org.agrona.collections.LongHashSet;
 
 /**
  * Runs a state machine's snapshot task, for a node and for the test kit, and makes sure that the snapshot lacks no
- * record that the task has offered. Otherwise the snapshot fails, because the log is deleted after a valid one.
+ * record that the task has offered, and has none twice because of a refusal. Otherwise the snapshot fails, because the
+ * log is deleted after a valid one.
  * <p>
  * The manual tells a task to return after a refusal, and to begin its next call with the refused record. This class
  * also accepts the other ways that lose nothing: a task may offer further records in vain, and may come back to a
- * refused one later. A record that the target has begun must come first, though. Records are recognized by their
- * hashes, which are taken only around a refusal.
+ * refused one later. A record that the target has begun must come first, though. A task may also write a record that
+ * is too long {@linkplain SplitRecord in pieces}, and may let other threads write during its calls.
+ * <p>
+ * Records are recognized by their hashes. A task that follows the manual pays for them only in the first call that
+ * writes, and then for the first and the refused record of each call.
  */
 public final class CheckedTask
 {
@@ -43,9 +48,20 @@ public final class CheckedTask
     private final LongHashSet owed = new LongHashSet();
     /** The refused records that the task has written after others. */
     private final LongHashSet late = new LongHashSet();
+    /** The accepted records of the last call that had any; perhaps only the first of them. */
+    private final LongArrayList accepted = new LongArrayList();
 
-    /** Null before the first call and after the last one. */
+    /** Null before the first call and after the last one. Changes only under the lock, as does the next field. */
     private Thread caller;
+    private boolean isInCall;
+    private volatile boolean hasOtherThreads;
+    /** The number of calls in which the target has accepted a record. */
+    private long writingCallCount;
+    private boolean hasCallWritten;
+    private boolean isAcceptedComplete = true;
+    private boolean mayHaveRepeated;
+    /** The record that was too long, until all its pieces are written; otherwise null. */
+    private SplitRecord split;
     /** Whether the target has refused a record in this cycle. */
     private boolean isFull;
     /** Whether the target has accepted no record since that refusal. */
@@ -76,9 +92,7 @@ public final class CheckedTask
      */
     public boolean doWork()
     {
-        caller = Thread.currentThread();
-        isFull = false;
-        repeatCount = 0;
+        beginCall(false);
         try
         {
             isDone = task.doWork(writer);
@@ -92,6 +106,10 @@ public final class CheckedTask
                 throw ex;
             }
         }
+        finally
+        {
+            endCall(caller);
+        }
         checkNothingCaught();
         return isDone && !hasFailed();
     }
@@ -99,24 +117,42 @@ public final class CheckedTask
     /** Closes the task, at its end or before. */
     public void close()
     {
-        caller = Thread.currentThread();
-        isFull |= !isDone || hasFailed();
+        beginCall(isFull || !isDone || hasFailed());
         try
         {
             task.close();
         }
         finally
         {
-            caller = null;
+            endCall(null);
         }
         if (isDone && !hasFailed())
         {
             checkNothingCaught();
+            if (null != split)
+            {
+                failForCaught(split.refusal);
+            }
             if (!owed.isEmpty())
             {
                 fail(AFTER_FALSE + "said that it was done, and so lost that record. " + RULE);
             }
         }
+    }
+
+    private synchronized void beginCall(final boolean isWithoutRoom)
+    {
+        caller = Thread.currentThread();
+        isInCall = true;
+        isFull = isWithoutRoom;
+        hasCallWritten = false;
+        repeatCount = 0;
+    }
+
+    private synchronized void endCall(final Thread remainingCaller)
+    {
+        caller = remainingCaller;
+        isInCall = false;
     }
 
     /** Whether the snapshot must be discarded, because the task has given up or has made a {@link #mistake()}. */
@@ -132,6 +168,13 @@ public final class CheckedTask
             null : "the state machine's snapshot task " + task.getClass().getName() + " has a mistake: " + mistake;
     }
 
+    /** What the task may have done wrong, although no check has shown it; null if there is no such doubt. */
+    public String doubt()
+    {
+        return !mayHaveRepeated ? null : AFTER_FALSE + task.getClass().getName() + " began its next call with " +
+            "another record. If it had written that one before, the snapshot has it twice. " + RULE;
+    }
+
     private void checkNothingCaught()
     {
         if (thrown instanceof final StorageException ofDisk)
@@ -140,16 +183,46 @@ public final class CheckedTask
         }
         if (null != thrown)
         {
-            fail("it has caught an exception of SnapshotWriter.write, and so lost that record (" + thrown +
-                "). Remove the cause, and let such exceptions pass");
+            failForCaught(thrown);
         }
     }
 
+    private void failForCaught(final Throwable caught)
+    {
+        fail("it has caught an exception of SnapshotWriter.write, and the snapshot may lack that record (" + caught +
+            "). Remove the cause, and let such exceptions pass");
+    }
+
+    /** Two threads would overwrite each other's records. A task with one thread does not pay for the lock. */
     private boolean write(final DirectBuffer buffer, final int offset, final int length)
     {
-        if (Thread.currentThread() != caller)
+        if (hasOtherThreads || Thread.currentThread() != caller)
         {
-            fail("its SnapshotWriter was used on another thread, or after the task's end. Write only within doWork");
+            hasOtherThreads = true;
+            synchronized (this)
+            {
+                return writeAlone(buffer, offset, length);
+            }
+        }
+        try
+        {
+            return writeAlone(buffer, offset, length);
+        }
+        finally
+        {
+            if (hasOtherThreads)
+            {
+                fail("its SnapshotWriter was used by two threads at once. Write one record after the other");
+            }
+        }
+    }
+
+    private boolean writeAlone(final DirectBuffer buffer, final int offset, final int length)
+    {
+        if (!isInCall && Thread.currentThread() != caller)
+        {
+            fail("its SnapshotWriter was used on another thread while doWork was not running, or after the task's " +
+                "end. Write only within doWork");
         }
         else if (null != thrown)
         {
@@ -159,14 +232,38 @@ public final class CheckedTask
         {
             throw new IllegalStateException(mistake);
         }
+        checkLength(buffer, offset, length);
         try
         {
-            RecordWriter.checkLength(length);
-            return isFull ? refuseAgain(buffer, offset, length) : offer(buffer, offset, length);
+            final boolean isWritten = isFull ? refuseAgain(buffer, offset, length) : offer(buffer, offset, length);
+            if (isWritten && null != split && split.isCompletedBy(buffer, offset, length))
+            {
+                split = null;
+            }
+            return isWritten;
         }
         catch (final Throwable ex)
         {
             thrown = ex;
+            throw ex;
+        }
+    }
+
+    private void checkLength(final DirectBuffer buffer, final int offset, final int length)
+    {
+        try
+        {
+            RecordWriter.checkLength(length);
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            // The record counts as lost, also if there is no memory for its copy, unless its pieces can be followed.
+            thrown = ex;
+            if (SplitRecord.canFollow(buffer, offset, length))
+            {
+                split = null == split ? new SplitRecord(buffer, offset, length, ex) : split;
+                thrown = split.isSameAs(buffer, offset, length) ? null : ex;
+            }
             throw ex;
         }
     }
@@ -193,6 +290,10 @@ public final class CheckedTask
         {
             return resume(buffer, offset, length);
         }
+        if (isAfterRefusal)
+        {
+            checkNoRepetition(hash(buffer, offset, length));
+        }
         if (!target.write(buffer, offset, length))
         {
             isFull = true;
@@ -205,11 +306,30 @@ public final class CheckedTask
             }
             return false;
         }
-        if (isAfterRefusal || isReordered || !owed.isEmpty())
+        if (!hasCallWritten || 1 == writingCallCount || isAfterRefusal || isReordered || !owed.isEmpty())
         {
             onWritten(hash(buffer, offset, length));
         }
+        else
+        {
+            isAcceptedComplete = false;
+        }
         return true;
+    }
+
+    /** A task that moves on only after several records begins its next call with one that the target has already. */
+    private void checkNoRepetition(final long firstHash)
+    {
+        if (firstHash != refusedHash)
+        {
+            isReordered = true;
+            mayHaveRepeated |= !isAcceptedComplete;
+            if (accepted.containsLong(firstHash))
+            {
+                fail(AFTER_FALSE + "has written an accepted record again in its next call, or an equal one in place " +
+                    "of the refused one. Move on after each accepted record, not after a group of them. " + RULE);
+            }
+        }
     }
 
     /** The target would join the rest of any other record to the part that it has. */
@@ -235,7 +355,14 @@ public final class CheckedTask
 
     private void onWritten(final long hash)
     {
-        isReordered |= isAfterRefusal && hash != refusedHash;
+        if (!hasCallWritten)
+        {
+            hasCallWritten = true;
+            writingCallCount++;
+            accepted.clear();
+            isAcceptedComplete = true;
+        }
+        accepted.addLong(hash);
         isAfterRefusal = false;
         if (late.contains(hash))
         {

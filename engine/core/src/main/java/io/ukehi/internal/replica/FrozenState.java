@@ -1,5 +1,6 @@
 package io.ukehi.internal.replica;
 
+import io.ukehi.internal.assertion.SuspectedMistake;
 import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.internal.statemachine.CommandApplier;
 import io.ukehi.log.StorageException;
@@ -16,6 +17,8 @@ final class FrozenState
 {
     /** Length of the pieces in which the table of sessions is written. */
     private static final int PIECE_LENGTH = 16 * 1024;
+    /** A second digest that takes longer would be a noticeable part of an election timeout. */
+    private static final long MAX_DIGEST_NS = 10_000_000;
 
     private final CommandApplier applier;
     private final RecordWriter writer;
@@ -137,6 +140,11 @@ final class FrozenState
             applier.report(new IllegalStateException("the node has discarded the snapshot at index " +
                 manifest.index() + ", and keeps its log, because " + task.mistake()));
         }
+        else if (isDone && null != task.doubt())
+        {
+            applier.report(new SuspectedMistake(
+                "the snapshot at index " + manifest.index() + " may be wrong: " + task.doubt()));
+        }
         return isDone && !task.hasFailed();
     }
 
@@ -144,11 +152,13 @@ final class FrozenState
     private void checkStateIsUnchanged()
     {
         if (0 != manifest.stateDigest() && manifest.index() == applier.appliedIndex() && !applier.isPaused() &&
-            machineDigest != applier.machineDigest())
+            applier.spotChecks().digestCostNs.getAsLong() <= MAX_DIGEST_NS && machineDigest != applier.machineDigest())
         {
             throw new IllegalStateException("the state machine's digest has changed while it wrote the snapshot at " +
-                "index " + manifest.index() + ", although it has applied nothing. A snapshot task must only read the " +
-                "state. Correct the state machine, then start the member again: its log is intact");
+                "index " + manifest.index() + ", although it has applied nothing. A snapshot task, onQuery and " +
+                "doBackgroundWork must only read the state, as must onRoleChange and other threads, and the digest " +
+                "must depend on the state alone. Correct the state machine, then start the member again: its log is " +
+                "intact");
         }
     }
 

@@ -7,6 +7,7 @@ import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.statemachine.Callback;
 import io.ukehi.statemachine.QueryFailedException;
+import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.StateMachine;
 import io.ukehi.statemachine.StateMachineException;
 import java.nio.charset.StandardCharsets;
@@ -88,7 +89,8 @@ final class AppliedState
                 reply.open();
                 if (spotChecks.isCommandDue())
                 {
-                    spotChecks.onCommand(header, entry.buffer(), offset, length, reply);
+                    spotChecks.onCommand(header, entry.buffer(), offset, length, reply.lend());
+                    reply.takeBack();
                 }
                 else
                 {
@@ -247,15 +249,16 @@ final class AppliedState
     {
         if (!spotChecks.isQueryDue())
         {
-            return ask(buffer, offset, length);
+            return ask(buffer, offset, length, reply);
         }
         final long digest = digest();
         try
         {
-            return ask(buffer, offset, length);
+            return ask(buffer, offset, length, reply.lend());
         }
         finally
         {
+            reply.takeBack();
             spotChecks.afterQuery(digest, digest());
         }
     }
@@ -273,12 +276,12 @@ final class AppliedState
         }
     }
 
-    private boolean ask(final DirectBuffer buffer, final int offset, final int length)
+    private boolean ask(final DirectBuffer buffer, final int offset, final int length, final Reply answer)
     {
         reply.open();
         try
         {
-            return stateMachine.onQuery(index, buffer, offset, length, reply);
+            return stateMachine.onQuery(index, buffer, offset, length, answer);
         }
         catch (final Throwable thrown)
         {

@@ -459,7 +459,12 @@ public final class CommandApplier
     /** As {@link StateMachine#stateDigest()}. */
     public long machineDigest()
     {
-        return state.digest();
+        final long digest = state.digest();
+        if (null != claim)
+        {
+            claim.onDigest(digest);
+        }
+        return digest;
     }
 
     /** As {@link StateMachine#tableDigests}. */

@@ -16,12 +16,13 @@ import java.util.concurrent.atomic.AtomicInteger;
  * state, so an object that has served another one would count commands twice. The process therefore remembers the
  * objects that it has started, and the digest with which each began.
  * <pre>
- *   The object                  Has a digest                     Has none, but has fields
- *   is in use                   refused, if it has fields        reported
- *   was in use                  refused, if the digest differs   reported
+ *   The object      Its digest differs from the first   Otherwise, if it has fields
+ *   is in use       refused                             reported; all users stop once the digest differs
+ *   was in use      refused                             reported, if it has no digest
  * </pre>
- * So a machine without state, and one that resets itself, may be used again. Each of the {@link MachineLayers} counts
- * on its own, because a new wrapper may hide an old machine. Any thread may make a claim.
+ * So a machine without state may be shared, and one that resets itself may be used again. Ukehi's own machines are
+ * never shared. Each of the {@link MachineLayers} counts on its own, because a new wrapper may hide an old machine.
+ * Any thread may make a claim.
  */
 final class MachineClaim
 {
@@ -32,6 +33,9 @@ final class MachineClaim
     private static final ReferenceQueue<StateMachine> COLLECTED = new ReferenceQueue<>();
 
     private final List<Layer> layers = new ArrayList<>();
+    /** The layer whose digest the outermost one returns; null if there is none, and after the release. */
+    private Layer digested;
+    private boolean isAdmitted;
 
     /** Compares by identity, because a machine's own equals and hashCode may depend on its state. */
     private static final class Key extends WeakReference<StateMachine>
@@ -60,8 +64,14 @@ final class MachineClaim
     private static final class Uses
     {
         final AtomicInteger claimCount = new AtomicInteger();
+        /** Leaves out the claims that may still be refused, for which the running node must not stop. */
+        final AtomicInteger admittedCount = new AtomicInteger();
         /** Null before the first start. */
         volatile Long emptyDigest;
+        /** Whether a user has seen another digest than that. */
+        volatile boolean hasState;
+        /** Whether that was so while it had several users. The last of them has a wrong state, too. */
+        volatile boolean isMixed;
     }
 
     private record Layer(StateMachine machine, Uses uses, boolean isShared)
@@ -70,12 +80,33 @@ final class MachineClaim
         {
             return "the state machine " + machine.getClass().getName();
         }
+
+        String inUse()
+        {
+            return name() + " is in use by another node, so the commands of both change one state. " + REMEDY;
+        }
+
+        boolean showsState()
+        {
+            final Long emptyDigest = uses.emptyDigest;
+            try
+            {
+                // This call may race with the other node, but so would every call of a node that is let in.
+                return uses.hasState || MachineLayers.isOfUkehi(machine) ||
+                    null != emptyDigest && emptyDigest != machine.stateDigest();
+            }
+            catch (final RuntimeException ex)
+            {
+                // The other node has changed the state under the call.
+                return true;
+            }
+        }
     }
 
     /**
-     * Claims a state machine without calling it, because it may be running on another thread.
+     * Claims a state machine.
      *
-     * @throws IllegalArgumentException if it has state, and is in use.
+     * @throws IllegalArgumentException if it is known to have state, and is in use.
      */
     MachineClaim(final StateMachine outermost)
     {
@@ -88,11 +119,36 @@ final class MachineClaim
             final Uses uses = USES.computeIfAbsent(new Key(machine), key -> new Uses());
             final Layer layer = new Layer(machine, uses, uses.claimCount.incrementAndGet() > 1);
             layers.add(layer);
-            if (layer.isShared && MachineLayers.hasOwnDigest(machine) && MachineLayers.canHoldState(machine))
+            if (!layer.isShared)
+            {
+                uses.isMixed = false;
+            }
+            if (MachineLayers.hasOwnDigest(machine) && layer.isShared && layer.showsState())
             {
                 release();
-                throw new IllegalArgumentException(layer.name() + " is in use by another node, so the commands of " +
-                    "both would change one state. " + REMEDY);
+                throw new IllegalArgumentException(layer.inUse());
+            }
+        }
+        layers.forEach(layer -> layer.uses.admittedCount.incrementAndGet());
+        isAdmitted = true;
+        digested = layers.stream().filter(layer -> MachineLayers.hasOwnDigest(layer.machine)).findFirst().orElse(null);
+    }
+
+    /**
+     * Takes note of a digest of the outermost machine.
+     *
+     * @throws IllegalStateException if it shows that a shared machine has state after all.
+     */
+    void onDigest(final long digest)
+    {
+        final Uses uses = null == digested ? null : digested.uses;
+        if (null != uses && null != uses.emptyDigest && digest != uses.emptyDigest)
+        {
+            uses.hasState = true;
+            if (uses.isMixed || uses.admittedCount.get() > 1)
+            {
+                uses.isMixed = true;
+                throw new IllegalStateException(digested.inUse());
             }
         }
     }
@@ -130,14 +186,19 @@ final class MachineClaim
             state.services.report(new SuspectedMistake(doubtful.name() + (doubtful.isShared ?
                 " is in use by another node. If it has state, the commands of both change it" :
                 " was started before. Unless it has reset its state, it applies the log twice") +
-                ", and its answers are wrong. No digest tells the node whether that is so. " + REMEDY));
+                ", and its answers are wrong. No digest has shown the node whether that is so. " + REMEDY));
         }
     }
 
     /** Ends the use. Further calls do nothing. */
     void release()
     {
-        layers.forEach(layer -> layer.uses.claimCount.decrementAndGet());
+        for (final Layer layer : layers)
+        {
+            layer.uses.admittedCount.addAndGet(isAdmitted ? -1 : 0);
+            layer.uses.claimCount.decrementAndGet();
+        }
+        digested = null;
         layers.clear();
     }
 }

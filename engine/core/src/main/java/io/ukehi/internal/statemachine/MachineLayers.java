@@ -13,6 +13,8 @@ import java.util.stream.Stream;
 /** Finds the state machines within wrappers, and tells what their classes show. It calls none of their methods. */
 public final class MachineLayers
 {
+    private static final List<String> OF_UKEHI =
+        List.of("io.ukehi.table.TableMachine", "io.ukehi.kv.KvStateMachine", "io.ukehi.bridge.ServiceBridge");
     /** An accessor would become part of the API, and could clash with a method of a released subclass. */
     private static final VarHandle DELEGATE;
 
@@ -52,6 +54,12 @@ public final class MachineLayers
         {
             throw new IllegalArgumentException("a state machine has no method " + methodName, ex);
         }
+    }
+
+    /** Whether the machine is one of Ukehi's own, which all have state. They lie in modules that build on this one. */
+    static boolean isOfUkehi(final StateMachine machine)
+    {
+        return OF_UKEHI.contains(implementerOf(machine, "stateDigest").getName());
     }
 
     static boolean hasOwnDigest(final StateMachine machine)

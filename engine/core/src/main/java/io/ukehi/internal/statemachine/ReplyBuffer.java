@@ -4,6 +4,7 @@ import io.ukehi.internal.assertion.SuspectedMistake;
 import io.ukehi.internal.os.DirectBuffers;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.Services;
+import java.util.Arrays;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -11,20 +12,61 @@ import org.agrona.concurrent.UnsafeBuffer;
  * The reply buffer of an applier: direct memory of the full length from the start. So no reply waits for an allocation,
  * and a reply that is too long fails on every replica, not only on one that is short of memory.
  * <p>
- * A state machine that keeps the reply and fills it after its call would overwrite the answer to another client. Such
- * a use changes nothing here, and is reported. An exception could stop every member, or get lost on another thread.
+ * A state machine that keeps the reply and fills it after its call would overwrite the answer to another client.
+ * Between two calls, such a use changes nothing here, and is reported. An exception could stop every member, or get
+ * lost on another thread. During a later call, only a {@linkplain #lend() view} shows the use. It is reported too, but
+ * takes effect: members check different calls, and their replies must be equal.
  */
 final class ReplyBuffer implements Reply
 {
     /** In place of the requested capacity, between two calls. */
     private static final int CLOSED = -1;
 
+    /** A prime above the number of the first calls that are checked, so that a view seldom meets its later loan. */
+    private static final int VIEW_COUNT = 257;
+
     final UnsafeBuffer content;
+    /** Made at the start, because a command allocates nothing. */
+    private final View[] views = new View[VIEW_COUNT];
+    private int lastView;
+    /** The view of the present call; null if it has none. */
+    private View lent;
     private int requested = CLOSED;
     private int length;
     /** The first use after a call, by any thread; null if there was none. */
     private volatile Throwable lateUse;
     private boolean hasReported;
+
+    private final class View implements Reply
+    {
+        @Override
+        public MutableDirectBuffer buffer(final int capacity)
+        {
+            checkLent();
+            return ReplyBuffer.this.buffer(capacity);
+        }
+
+        @Override
+        public void length(final int newLength)
+        {
+            checkLent();
+            ReplyBuffer.this.length(newLength);
+        }
+
+        @Override
+        public int length()
+        {
+            return length;
+        }
+
+        private void checkLent()
+        {
+            if (this != lent)
+            {
+                onLateUse();
+            }
+        }
+    }
 
     ReplyBuffer(final int maxLength)
     {
@@ -33,6 +75,20 @@ final class ReplyBuffer implements Reply
             throw new IllegalArgumentException("maxReplyLength must not be negative: " + maxLength);
         }
         content = DirectBuffers.allocate(maxLength);
+        Arrays.setAll(views, place -> new View());
+    }
+
+    /** Returns this reply as an object for one call alone, whose use after {@link #takeBack()} is reported. */
+    Reply lend()
+    {
+        lastView = (lastView + 1) % VIEW_COUNT;
+        lent = views[lastView];
+        return lent;
+    }
+
+    void takeBack()
+    {
+        lent = null;
     }
 
     /** A call of the state machine begins, with an empty reply. */
@@ -51,6 +107,7 @@ final class ReplyBuffer implements Reply
     /** The call has failed or was skipped, so there is no reply. */
     void clear()
     {
+        takeBack();
         requested = CLOSED;
         length = 0;
     }

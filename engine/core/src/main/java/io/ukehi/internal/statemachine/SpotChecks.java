@@ -5,7 +5,7 @@ import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.Services;
 import io.ukehi.statemachine.StateMachine;
 import java.util.Arrays;
-import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -19,6 +19,13 @@ public final class SpotChecks
     private static final int FIRST_CALLS = 256;
     /** A prime, so that calls of several kinds that take turns are all met. */
     private static final int INTERVAL = 4093;
+    /** A digest that takes longer would delay a query noticeably. */
+    private static final long MAX_DIGEST_NS = 1_000_000;
+    /**
+     * A query counts as a further one of the first calls for each such time that its digest takes. They may all come
+     * in one cycle, and their checks then take about 6 ms at most.
+     */
+    private static final long DIGEST_NS_PER_CALL = 10_000;
     /** The check compares only so many bytes of a command, so that it needs little memory. */
     private static final int MAX_COMPARED_LENGTH = 64 * 1024;
 
@@ -33,8 +40,8 @@ public final class SpotChecks
         }
     }
 
-    /** Whether the state machine's digest takes so little time that a query may wait for it. */
-    public BooleanSupplier isDigestCheap = () -> false;
+    /** The measured time of the state machine's digest; {@link Long#MAX_VALUE} if it is unknown. */
+    public LongSupplier digestCostNs = () -> Long.MAX_VALUE;
 
     private final StateMachine machine;
     private final Services reports;
@@ -57,6 +64,7 @@ public final class SpotChecks
     public void checkEachCall()
     {
         isForEachCall = true;
+        queriesLeft = 0;
     }
 
     /** Counts a command. Returns whether it must pass through {@link #onCommand}. */
@@ -117,11 +125,12 @@ public final class SpotChecks
             queriesLeft--;
             return false;
         }
-        if (!isForEachCall && !isDigestCheap.getAsBoolean())
+        final long costNs = isForEachCall ? 0 : digestCostNs.getAsLong();
+        if (costNs > MAX_DIGEST_NS)
         {
             return false;
         }
-        queriesLeft = next(queriesLeft - 1);
+        queriesLeft = 1 == queriesLeft ? INTERVAL : next(queriesLeft - 1 - (int)(costNs / DIGEST_NS_PER_CALL));
         return true;
     }
 

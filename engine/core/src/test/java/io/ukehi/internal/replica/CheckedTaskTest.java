@@ -12,6 +12,7 @@ import io.ukehi.statemachine.SnapshotWriter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -33,7 +34,10 @@ class CheckedTaskTest implements CheckedTask.Target
     private boolean keepsParts;
     private boolean hasRefused;
     private boolean isDiskBroken;
+    private Runnable inWrite = () -> {};
     private int room;
+    private int callCount;
+    private String doubt;
 
     @Override
     public boolean write(final DirectBuffer buffer, final int offset, final int length)
@@ -42,6 +46,7 @@ class CheckedTaskTest implements CheckedTask.Target
         {
             throw new StorageException("broken");
         }
+        inWrite.run();
         hasRefused = room-- <= 0;
         return !hasRefused && written.add(buffer.getLong(offset + valueOffset));
     }
@@ -68,7 +73,13 @@ class CheckedTaskTest implements CheckedTask.Target
         }
         while (!checked.doWork() && !checked.hasFailed());
         checked.close();
+        doubt = checked.doubt();
         return checked.mistake();
+    }
+
+    private static void assertNames(final String rule, final String text)
+    {
+        assertTrue(String.valueOf(text).contains(rule), text);
     }
 
     /** A task that takes each refused row out of its turn, and puts it last or drops it. */
@@ -94,6 +105,7 @@ class CheckedTaskTest implements CheckedTask.Target
     {
         final List<Long> all = List.copyOf(rows);
         assertNull(run(passingOver(true)));
+        assertNull(doubt);
         assertEquals(all, written.stream().sorted().toList());
     }
 
@@ -110,7 +122,7 @@ class CheckedTaskTest implements CheckedTask.Target
     void shouldFailWhenEqualRecordsWouldHideTheDroppedOnes()
     {
         rows.clear();
-        LongStream.range(0, 100).forEach(place -> rows.add(place % 2));
+        LongStream.range(0, 100).forEach(place -> rows.add(place % (ROOM + 2)));
         assertTrue(run(passingOver(false)).contains("offered other bytes"));
     }
 
@@ -125,6 +137,76 @@ class CheckedTaskTest implements CheckedTask.Target
             return rows.isEmpty();
         });
         assertTrue(mistake.contains("said that it was done"), mistake);
+    }
+
+    /** A task that writes its rows in pages, and moves on only after a whole page. */
+    private SnapshotTask inPages(final int pageLength)
+    {
+        return writer ->
+        {
+            while (!rows.isEmpty() && rows.stream().limit(pageLength).allMatch(row -> offer(writer, row)))
+            {
+                List.copyOf(rows).stream().limit(pageLength).forEach(rows::remove);
+            }
+            return rows.isEmpty();
+        };
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3, 5})
+    void shouldFailWhenATaskRepeatsAcceptedRecordsAfterARefusal(final int pageLength)
+    {
+        assertNames("written an accepted record again", run(inPages(pageLength)));
+    }
+
+    @Test
+    void shouldFailWhenTheRepeatedRecordIsRefusedAtFirst()
+    {
+        final SnapshotTask task = inPages(2);
+        rows.removeIf(row -> row > ROOM);
+        assertNames("written an accepted record again", run(writer ->
+        {
+            room = 2 == ++callCount ? 0 : ROOM;
+            return task.doWork(writer);
+        }));
+    }
+
+    @Test
+    void shouldFailWhenATaskRepeatsAcceptedRecordsOnlyInLaterCalls()
+    {
+        final SnapshotTask task = inPages(2);
+        assertNames("written an accepted record again", run(writer ->
+        {
+            room = ++callCount < 4 ? 6 : ROOM;
+            return task.doWork(writer);
+        }));
+    }
+
+    @Test
+    void shouldNameADoubtWhenTheOnlyRepeatedRecordWasNotHashed()
+    {
+        final SnapshotTask task = inPages(2);
+        assertNull(run(writer ->
+        {
+            room = 4 == ++callCount ? ROOM : 6;
+            return task.doWork(writer);
+        }));
+        assertEquals(101, written.size());
+        assertNames("the snapshot has it twice", doubt);
+    }
+
+    @Test
+    void shouldFailWhenASecondThreadWritesDuringAWrite()
+    {
+        assertNames("two threads at once", run(writer ->
+        {
+            inWrite = () ->
+            {
+                inWrite = () -> {};
+                CompletableFuture.runAsync(() -> offer(writer, 2)).join();
+            };
+            return offer(writer, 1);
+        }));
     }
 
     @Test
