@@ -180,14 +180,40 @@ class ExternalDriverTest
     }
 
     @Test
-    void shouldCountAMemberOfAnEarlierReleaseWhenItsHeartbeatGoesOn()
+    void shouldCountAMemberOfAnEarlierReleaseOnlyWhenItTakesIpc()
     {
         try (MediaDriver driver = driver();
             Aeron aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName())
                 .keepAliveIntervalNs(Duration.ofMillis(10).toNanos())))
         {
             new NodeCounters().publish(aeron, 1, 0, 1);
-            assertRefused(() -> UkehiNode.launch(context(driver, "a")).close());
+            // A member of another cluster reads the same stream.
+            try (UkehiNode other = UkehiNode.launch(context(driver, "a").clusterId(2)))
+            {
+                try (UkehiNode beside = UkehiNode.launch(context(driver, "b")))
+                {
+                    put(beside, "b");
+                }
+                aeron.addSubscription("aeron:ipc", 101);
+                assertRefused(() -> UkehiNode.launch(context(driver, "c")).close());
+                put(other, "a");
+            }
+        }
+    }
+
+    @Test
+    void shouldKeepTwoClustersApartWhenEqualIdsListenOnDifferentStreams() throws Exception
+    {
+        try (MediaDriver driver = driver();
+            UkehiNode single = UkehiNode.launch(context(driver, "a").groupId(1)))
+        {
+            try (UkehiGroups groups = UkehiGroups.launch(group -> context(driver, "b").groups(2)))
+            {
+                put(single, "a");
+                put(groups.group(1), "b");
+                assertNull(TestCluster.get(single, "b"));
+                assertNull(TestCluster.get(groups.group(1), "a"));
+            }
         }
     }
 

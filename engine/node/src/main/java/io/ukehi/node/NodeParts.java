@@ -177,7 +177,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
             security = null == shared || 0 == context.groupId() ? aeron.security : null;
             driver.securedBy(aeron.security);
             driver.limitedBy(aeron.memory.streams);
-            driver.claims(context.clusterId(), context.ipcIngress());
+            driver.claims(context.clusterId(), context.ipcIngress(), context.parts.frontendConfig().ipcStreamId());
             http = context.groups() > 1 ?
                 null : ServedNode.open(context, new ServedNode(context, this), security, errors);
             OwnHost.await(context.memberId(), context.listen().host(), context.bootstrapTimeoutNs(), clock, errors);

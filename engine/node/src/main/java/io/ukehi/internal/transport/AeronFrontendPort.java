@@ -34,7 +34,7 @@ public final class AeronFrontendPort implements FrontendPort
         this.security = security;
         streamId = config.ingressStreamId;
         udp = null == config.ingressChannel ? null : new ClientIngress(aeron, config.ingressChannel, streamId);
-        ipc = !config.isIpcIngress ? null : new ClientIngress(aeron, "aeron:ipc", streamId + config.nodeId);
+        ipc = !config.isIpcIngress ? null : new ClientIngress(aeron, "aeron:ipc", config.ipcStreamId());
     }
 
     @Override

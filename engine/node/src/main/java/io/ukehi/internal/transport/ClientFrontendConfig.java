@@ -101,4 +101,10 @@ public final class ClientFrontendConfig
     {
         return ClientMessageEncoder.MAX_OVERHEAD_LENGTH + maxReplyLength;
     }
+
+    /** The stream on which the node listens to clients over IPC. */
+    public int ipcStreamId()
+    {
+        return ingressStreamId + nodeId;
+    }
 }

@@ -133,9 +133,9 @@ public final class NodeDriver implements AutoCloseable
     }
 
     /** Before {@link #open}: the node refuses an external driver on which another member has its ids. */
-    public void claims(final long clusterId, final boolean takesIpc)
+    public void claims(final long clusterId, final boolean takesIpc, final int ipcStreamId)
     {
-        claim = new IpcClaim(clusterId, groupId, settings.memberId(), takesIpc);
+        claim = new IpcClaim(clusterId, groupId, settings.memberId(), takesIpc, ipcStreamId);
     }
 
     /**
