@@ -29,6 +29,7 @@ class GivenUpCallTest
 {
     private static final List<Consumer<CompletableFuture<?>>> WAYS = List.of(
         future -> future.cancel(true),
+        future -> future.complete(null),
         future -> future.orTimeout(1, TimeUnit.MILLISECONDS),
         future -> future.completeOnTimeout(null, 1, TimeUnit.MILLISECONDS));
 
@@ -62,6 +63,7 @@ class GivenUpCallTest
                     typed.submit(RequestKey.of("key"), "keyed"), numbered.submit(1, "numbered"),
                     typed.settle(RequestKey.of("other key")));
                 calls.forEach(way);
+                way.accept(typed.submit("copied").copy());
                 await(() -> calls.stream().allMatch(CompletableFuture::isDone));
             }
             cluster.start(2);
@@ -69,6 +71,7 @@ class GivenUpCallTest
             {
                 assertEquals(0, typed.submit(word).join().value(), word);
             }
+            assertEquals(WAYS.size(), typed.submit("copied").join().value());
             assertEquals(0, typed.submit(RequestKey.of("other key"), "not barred").join().value());
             assertEquals(0, numbered.submit(1, "again").join().value());
         }
@@ -89,10 +92,11 @@ class GivenUpCallTest
                 way.accept(call);
                 await(call::isDone);
             }
+            node.submit(command).copy().complete(null);
             final TypedClient<String, String, Long> decoder = new TypedClient<>(node.client(), words.codecs());
             final CompletableFuture<CommandResult> last = node.submit(command);
             await(() -> node.invoke() >= 0 && last.isDone());
-            assertEquals(0, decoder.decode(last.join().reply()));
+            assertEquals(1, decoder.decode(last.join().reply()), "only the command of the copied future");
         }
     }
 }

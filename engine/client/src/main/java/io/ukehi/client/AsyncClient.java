@@ -56,9 +56,9 @@ import java.util.function.Function;
  * <b>Every future completes.</b> It fails with {@link OutcomeUnknownException} if the command may have been applied.
  * After any other {@link UkehiClientException} the command was not applied.
  * <p>
- * <b>Giving up.</b> If the program ends a future itself, as with {@code cancel} or {@code orTimeout}, the client drops
- * the call unless it has sent it. So the outcome is unknown to the program. A timeout of {@code get}, or the end of a
- * future that was derived with {@code thenApply} or the like, drops nothing.
+ * <b>Giving up.</b> If the program ends a future itself, as with {@code cancel}, {@code orTimeout} or
+ * {@code completeOnTimeout}, the client drops the call unless it has sent it. So the outcome is unknown to the program.
+ * A timeout of {@code get}, or the end of a future that was derived with {@code copy} or the like, drops nothing.
  * <p>
  * <b>An {@link Error}</b> on the client's own thread closes the client, and is the cause with which its calls fail.
  * While the heap is full, {@link #isClosed()} says so at once, and the calls end when the heap has room again.

@@ -124,6 +124,10 @@ public final class UkehiNode implements AutoCloseable
      * In the first 15 seconds after the launch, a command waits until the node knows its first leader. Later commands
      * of {@link #offer} wait until it has gone. If the node loses its leadership and does not learn the outcome within
      * 30 seconds, the future completes with {@link CommandOutcome#UNKNOWN}.
+     * <p>
+     * If the program ends the future itself, as with {@code cancel}, {@code orTimeout} or {@code completeOnTimeout},
+     * the node drops the command unless it has proposed it. So the outcome is unknown to the program. To stop waiting
+     * and keep the command, end a {@code copy()} of the future, or use {@code get} with a timeout.
      */
     public CompletableFuture<CommandResult> submit(final DirectBuffer buffer, final int offset, final int length)
     {
