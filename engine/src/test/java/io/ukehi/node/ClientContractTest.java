@@ -56,6 +56,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.function.ThrowingConsumer;
@@ -174,6 +175,7 @@ class ClientContractTest
             rule("a thread calls the client while another polls it", ClientContractTest::callDuringAPoll),
             rule("threads take turns with one client", ClientContractTest::takeTurns),
             rule("a thread closes the client while another offers", ClientContractTest::closeDuringAnOffer),
+            rule("a thread closes an IPC client while another idles", ClientContractTest::closeDuringASleep),
             rule("a thread closes a watch while another polls", ClientContractTest::closeAWatchDuringAPoll),
             rule("a listener polls, waits or offers", ClientContractTest::callFromAListener),
             rule("a call waits while commands are outstanding", ClientContractTest::waitBesideAnOffer),
@@ -220,6 +222,36 @@ class ClientContractTest
         trial.accept(this);
         assertNull(ofJournal.node(1).failure());
         assertNull(ofStore.node(1).failure());
+    }
+
+    /** The client stops the thread that has offered first when a second one calls it, and is slower from then on. */
+    @Test
+    void shouldKeepTheFastOfferWhenAnotherThreadHasSetTheClientUp() throws InterruptedException
+    {
+        final UkehiClient client = own(UkehiClient.connect(settings(ofJournal).sender("handed-over")));
+        final FutureTask<Integer> setUp = new FutureTask<>(() ->
+        {
+            client.keepRepliesFrom(0);
+            client.receive((number, index, message, offset, length) -> {});
+            client.subscribe(1, 0, (number, index, message, offset, length) -> {});
+            return client.flush();
+        });
+        final AtomicLong stops = new AtomicLong();
+        final Thread first = new Thread(setUp)
+        {
+            @Override
+            public StackTraceElement[] getStackTrace()
+            {
+                stops.incrementAndGet();
+                return super.getStackTrace();
+            }
+        };
+        first.start();
+        first.join();
+        assertEquals(0, setUp.resultNow());
+        await(polling(() -> client.poll(IGNORE), () -> offer(client, "a") > 0));
+        assertApplied(client, "a");
+        assertEquals(0, stops.get());
     }
 
     private void offerDuringAnOffer()
@@ -293,6 +325,29 @@ class ClientContractTest
         assertEquals(List.of(UkehiClient.State.CONNECTED), states, "the offer keeps its memory");
         drain(client);
         assertEquals(UkehiClient.State.CLOSED, client.state());
+    }
+
+    private void closeDuringASleep() throws Exception
+    {
+        for (int i = 0; i < 5; i++)
+        {
+            final UkehiClient client = own(UkehiClient.connect(new ClientContext().endpoints("1=ipc")
+                .aeronDirectoryName(ofJournal.node(1).context().aeronDirectoryName())));
+            final AtomicLong cycles = new AtomicLong();
+            final FutureTask<UkehiClient.State> loop = start(() ->
+            {
+                while (UkehiClient.State.CLOSED != client.state())
+                {
+                    client.idleStrategy().idle(client.poll(IGNORE));
+                    cycles.incrementAndGet();
+                }
+                client.idleStrategy().idle(0);
+                return client.state();
+            });
+            await(() -> cycles.get() > 10 || loop.isDone());
+            client.close();
+            assertEquals(UkehiClient.State.CLOSED, loop.get());
+        }
     }
 
     private void closeAWatchDuringAPoll()

@@ -292,7 +292,7 @@ public final class UkehiClient implements AutoCloseable
         }
         finally
         {
-            turns.endOffer(isClaimed);
+            turns.endCall(isClaimed);
         }
     }
 
@@ -313,7 +313,7 @@ public final class UkehiClient implements AutoCloseable
         }
         finally
         {
-            turns.endOffer(isClaimed);
+            turns.endCall(isClaimed);
         }
     }
 
@@ -337,7 +337,7 @@ public final class UkehiClient implements AutoCloseable
         }
         finally
         {
-            turns.endOffer(isClaimed);
+            turns.endCall(isClaimed);
         }
     }
 
@@ -359,7 +359,7 @@ public final class UkehiClient implements AutoCloseable
         }
         finally
         {
-            turns.endOffer(isClaimed);
+            turns.endCall(isClaimed);
         }
     }
 
@@ -408,7 +408,7 @@ public final class UkehiClient implements AutoCloseable
      */
     public void keepRepliesFrom(final long correlationId)
     {
-        final boolean isClaimed = turns.beginOffer();
+        final boolean isClaimed = turns.beginCall();
         try
         {
             checkKeeping(correlationId);
@@ -416,7 +416,7 @@ public final class UkehiClient implements AutoCloseable
         }
         finally
         {
-            turns.endOffer(isClaimed);
+            turns.endCall(isClaimed);
         }
     }
 
@@ -448,14 +448,14 @@ public final class UkehiClient implements AutoCloseable
      */
     public int flush()
     {
-        final boolean isClaimed = turns.beginOffer();
+        final boolean isClaimed = turns.beginCall();
         try
         {
             return core.flushToNetwork();
         }
         finally
         {
-            turns.endOffer(isClaimed);
+            turns.endCall(isClaimed);
         }
     }
 
@@ -546,7 +546,7 @@ public final class UkehiClient implements AutoCloseable
         }
         finally
         {
-            turns.endOffer(isClaimed);
+            turns.endCall(isClaimed);
         }
     }
 
@@ -774,14 +774,14 @@ public final class UkehiClient implements AutoCloseable
      */
     public PushSubscription receive(final PushListener listener)
     {
-        final boolean isClaimed = turns.beginOffer();
+        final boolean isClaimed = turns.beginCall();
         try
         {
             return pushes.toSession(listener);
         }
         finally
         {
-            turns.endOffer(isClaimed);
+            turns.endCall(isClaimed);
         }
     }
 
@@ -837,14 +837,14 @@ public final class UkehiClient implements AutoCloseable
             throw new IllegalArgumentException("a filter has 0 to " + max + " bytes, at an offset within 0.." + max +
                 ": " + filter.length + " bytes at " + filterOffset);
         }
-        final boolean isClaimed = turns.beginOffer();
+        final boolean isClaimed = turns.beginCall();
         try
         {
             return pushes.toTopic(topic, from, filterOffset, filter, listener);
         }
         finally
         {
-            turns.endOffer(isClaimed);
+            turns.endCall(isClaimed);
         }
     }
 
@@ -1070,11 +1070,12 @@ public final class UkehiClient implements AutoCloseable
     /**
      * The idle strategy of the calls that wait, which a program that polls in a loop should use too. Without work, the
      * thread sleeps until the client's own media driver has received something, for 5 ms at most. With another driver,
-     * or a strategy in the settings, it is that of {@link ClientContext#idleStrategy()}.
+     * or a strategy in the settings, it is that of {@link ClientContext#idleStrategy()}. Another thread may close the
+     * client meanwhile.
      */
     public IdleStrategy idleStrategy()
     {
-        return core.idleStrategy();
+        return core.guardedIdleStrategy();
     }
 
     /** Id of the leader to which the client is connected, or -1. */

@@ -176,7 +176,7 @@ public final class LogSubscriber implements AutoCloseable
 
     private boolean pollFor(final LogListener to, final long timeoutNs)
     {
-        final IdleStrategy idleStrategy = link.transport.port().idleStrategy();
+        final IdleStrategy idleStrategy = link.transport.guardedIdleStrategy();
         final long deadlineNs = clock.nanoTime() + timeoutNs;
         final long before = receiver.deliveredCount();
         try

@@ -293,6 +293,7 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link
 
     void close()
     {
+        transport.endIdling();
         if (!transport.port().isClosed())
         {
             disconnect(clock.nanoTime());

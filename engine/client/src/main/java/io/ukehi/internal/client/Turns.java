@@ -29,6 +29,8 @@ public final class Turns
     /** The first thread that has offered. Only the holder of the turn sets it. */
     private Thread offerer;
     private volatile boolean isShared;
+    /** Whether the offerer is sure to see that the client is shared. Only the holder of the turn uses it. */
+    private boolean isOffererTold;
 
     /** @param rule follows the name of the other thread in a refusal. */
     public Turns(final String rule)
@@ -46,16 +48,45 @@ public final class Turns
     {
         final Thread present = Thread.currentThread();
         Object other = tryClaim(present);
-        while (other instanceof final Closer closer && present != closer.thread)
+        if (other instanceof Closer)
         {
-            LockSupport.parkNanos(PAUSE_NS);
-            other = tryClaim(present);
+            other = claimAfterClose(present, other);
         }
         if (other instanceof final Thread thread && present != thread)
         {
             throw new IllegalStateException("thread " + thread.getName() + " " + rule);
         }
         return null == other;
+    }
+
+    private Object claimAfterClose(final Thread present, final Object first)
+    {
+        Object other = first;
+        boolean isInterrupted = false;
+        try
+        {
+            while (other instanceof final Closer closer && present != closer.thread)
+            {
+                isInterrupted |= pause();
+                other = tryClaim(present);
+            }
+            return other;
+        }
+        finally
+        {
+            if (isInterrupted)
+            {
+                present.interrupt();
+            }
+        }
+    }
+
+    /** Clears the thread's interrupt, which would end each pause at once. Returns whether it had one. */
+    private static boolean pause()
+    {
+        final boolean isInterrupted = Thread.interrupted();
+        LockSupport.parkNanos(PAUSE_NS);
+        return isInterrupted;
     }
 
     /** Returns null if the claimant has got the turn, and otherwise the one that has it. */
@@ -66,11 +97,9 @@ public final class Turns
         {
             return other;
         }
-        if (!isShared)
+        if (!isOffererTold)
         {
-            isShared = true;
-            // The JVM stops that thread for this. So either its flag is visible now, or its next offer sees isShared.
-            offerer.getStackTrace();
+            tellOfferer();
         }
         if (isOffering.get())
         {
@@ -80,29 +109,61 @@ public final class Turns
         return null;
     }
 
+    private void tellOfferer()
+    {
+        isShared = true;
+        try
+        {
+            // The JVM stops that thread for this. So either its flag is visible now, or its next offer sees isShared.
+            offerer.getStackTrace();
+        }
+        catch (final Throwable ex)
+        {
+            // The heap may be full. The next claimant tries again.
+            release();
+            throw ex;
+        }
+        isOffererTold = true;
+    }
+
     public void release()
     {
         holder.setRelease(null);
     }
 
-    /** As {@link #claim}, for a call that runs no listener. Pass the result to {@link #endOffer} in any case. */
+    /** As {@link #claim}, for an offer, which runs no listener. Pass the result to {@link #endCall} in any case. */
     public boolean beginOffer()
     {
-        if (Thread.currentThread() == offerer && !isShared)
+        if (tryFlag())
         {
-            isOffering.setOpaque(true);
-            if (!isShared)
-            {
-                return false;
-            }
-            isOffering.setRelease(false);
+            return false;
         }
         final boolean isClaimed = claim();
         offerer = null == offerer ? Thread.currentThread() : offerer;
         return isClaimed;
     }
 
-    public void endOffer(final boolean isClaimed)
+    /** As {@link #beginOffer}, but leaves the fast way to others: a thread may set the client up, and hand it over. */
+    public boolean beginCall()
+    {
+        return !tryFlag() && claim();
+    }
+
+    private boolean tryFlag()
+    {
+        if (Thread.currentThread() == offerer && !isShared)
+        {
+            isOffering.setOpaque(true);
+            if (!isShared)
+            {
+                return true;
+            }
+            isOffering.setRelease(false);
+        }
+        return false;
+    }
+
+    public void endCall(final boolean isClaimed)
     {
         if (isClaimed)
         {
@@ -146,14 +207,13 @@ public final class Turns
      */
     public void close(final Runnable close, final Runnable ask)
     {
-        // The flag would end each pause at once.
-        final boolean isInterrupted = Thread.interrupted();
+        boolean isInterrupted = Thread.interrupted();
         try
         {
             for (int i = 0; i < CLOSE_ATTEMPTS && !tryClose(close); i++)
             {
                 ask.run();
-                LockSupport.parkNanos(PAUSE_NS);
+                isInterrupted |= pause();
             }
         }
         finally

@@ -429,8 +429,14 @@ public final class WaitingCalls<L> implements OutcomeSink
         isWaiting = false;
         result = null;
         others = null;
-        toSink.apply(null);
-        idleStrategy.reset();
-        core.turns().release();
+        try
+        {
+            toSink.apply(null);
+            idleStrategy.reset();
+        }
+        finally
+        {
+            core.turns().release();
+        }
     }
 }

@@ -386,6 +386,7 @@ public final class ClientCore implements ResponseHandler, MemberClusters.Listene
             return;
         }
         isCloseAsked = false;
+        transport.endIdling();
         life.disown();
         // A program often closes its client on a thread that it has interrupted, which could not wait for anything.
         final boolean isInterrupted = Thread.interrupted();
@@ -448,9 +449,16 @@ public final class ClientCore implements ResponseHandler, MemberClusters.Listene
         port.wake();
     }
 
+    /** For a thread that has the turn, or is the only one that can close the client. */
     public IdleStrategy idleStrategy()
     {
         return idleStrategy;
+    }
+
+    /** As {@link ClientTransport#guardedIdleStrategy()}. */
+    public IdleStrategy guardedIdleStrategy()
+    {
+        return transport.guardedIdleStrategy();
     }
 
     public ClientSettings settings()

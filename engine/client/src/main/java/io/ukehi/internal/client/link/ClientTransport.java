@@ -6,6 +6,7 @@ import io.ukehi.internal.connection.MessageAssembler;
 import io.ukehi.internal.protocol.CommandLength;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.IdleStrategy;
 
 import java.util.concurrent.TimeUnit;
 
@@ -19,6 +20,7 @@ public final class ClientTransport implements AutoCloseable
     private static final long ADDRESS_CHECK_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final ClientPort port;
+    private final GuardedIdle idle;
     private final Members members;
     private final Member firstMember;
     private final RequestPublisher requests;
@@ -48,6 +50,7 @@ public final class ClientTransport implements AutoCloseable
         final BufferPool pool = new BufferPool(Long.MAX_VALUE);
         assembler = new MessageAssembler(events, events::hasImage, pool, CommandLength.MAX_MESSAGE, Long.MAX_VALUE);
         port = ctx.ports().open(ctx, assembler, events);
+        idle = new GuardedIdle(port, ctx.idleStrategy());
         streams = new Member.Streams(port, pool, ctx.termLength());
         firstMember = members.all()[(int)(port.randomId() % members.count())];
         chooseClientId();
@@ -56,6 +59,18 @@ public final class ClientTransport implements AutoCloseable
     public ClientPort port()
     {
         return port;
+    }
+
+    /** As {@link ClientPort#idleStrategy()}, but another thread may close the client meanwhile. */
+    public IdleStrategy guardedIdleStrategy()
+    {
+        return idle.strategy();
+    }
+
+    /** The first step of a close: waits until no thread uses the port through {@link #guardedIdleStrategy()}. */
+    public void endIdling()
+    {
+        idle.end();
     }
 
     public Members members()
