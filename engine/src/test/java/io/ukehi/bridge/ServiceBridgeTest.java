@@ -8,7 +8,9 @@ import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.logbuffer.BufferClaim;
+import io.ukehi.Await;
 import io.ukehi.internal.aeron.driver.NamedDirectory;
+import io.ukehi.internal.statemachine.DelegatedTask;
 import io.ukehi.sim.SimApplication;
 import io.ukehi.sim.Simulate;
 import io.ukehi.statemachine.ForwardingStateMachine;
@@ -30,6 +32,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -270,6 +273,27 @@ class ServiceBridgeTest
         assertTrue(tester.restart());
         assertEquals(first.events, service().events);
         assertTrue(first.threads.stream().anyMatch(thread -> "ukehi-service-snapshot".equals(thread.getName())));
+    }
+
+    @Test
+    void shouldNameThePlaceWhenAServiceBlocksOnItsSnapshotThread()
+    {
+        begin(ServiceBridge::snapshotOnOwnThread);
+        send("keep this");
+        final Semaphore gate = new Semaphore(0);
+        service().snapshotFault = publication -> gate.acquireUninterruptibly();
+        final DelegatedTask task = (DelegatedTask)tester.machine().onTakeSnapshot();
+        try
+        {
+            assertFalse(task.doWork(null));
+            Await.await(gate::hasQueuedThreads);
+            assertTrue(task.place().contains("is at " + getClass().getName()), task::place);
+        }
+        finally
+        {
+            gate.release();
+            task.close();
+        }
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.ukehi.bridge;
 
+import java.util.Arrays;
 import org.agrona.LangUtil;
 
 /** Runs one side of a snapshot's pipe, while the thread that has made it runs the other. */
@@ -30,6 +31,14 @@ final class HelperThread
     boolean hasEnded()
     {
         return !thread.isAlive();
+    }
+
+    /** Where the call is: the innermost frame outside the JDK, Aeron and Agrona. */
+    String place()
+    {
+        return Arrays.stream(thread.getStackTrace())
+            .filter(frame -> !frame.getClassName().matches("(java|jdk|sun|io\\.aeron|org\\.agrona)\\..*"))
+            .findFirst().map(frame -> "is at " + frame).orElse("has returned");
     }
 
     /** Waits for a call of the bridge that is about to end, also if the caller is interrupted. */

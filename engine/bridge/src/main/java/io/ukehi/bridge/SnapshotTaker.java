@@ -6,7 +6,7 @@ import io.aeron.logbuffer.ControlledFragmentHandler;
 import io.aeron.logbuffer.ControlledFragmentHandler.Action;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.logbuffer.Header;
-import io.ukehi.statemachine.SnapshotTask;
+import io.ukehi.internal.statemachine.DelegatedTask;
 import io.ukehi.statemachine.SnapshotWriter;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
@@ -16,7 +16,7 @@ import org.agrona.DirectBuffer;
  * Takes a snapshot of the bridge and its service. The service writes all of it in one call, while another thread
  * empties its pipe into a {@link Spool}. The node takes the records from there, and applies nothing until it has all.
  */
-final class SnapshotTaker implements SnapshotTask
+final class SnapshotTaker implements DelegatedTask
 {
     /** How long one cycle waits for the service. A short snapshot then takes the same cycles on each run. */
     private static final long CYCLE_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -181,6 +181,12 @@ final class SnapshotTaker implements SnapshotTask
         {
             throw new ClusterException(ServiceRecords.NO_RESERVED_VALUE);
         }
+    }
+
+    @Override
+    public String place()
+    {
+        return "the service's onTakeSnapshot " + (null == thread ? "has returned" : thread.place());
     }
 
     @Override

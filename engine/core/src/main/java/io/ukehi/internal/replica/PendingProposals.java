@@ -213,10 +213,27 @@ final class PendingProposals
         }
     }
 
-    /** Nothing more will be applied. */
+    /**
+     * Nothing more will be applied. Allocates nothing, and keeps a command until the sink has returned, so a call that
+     * has lacked memory can be repeated.
+     */
     void abandon(final Sink abandoned)
     {
-        abandonTo(Long.MAX_VALUE, abandoned);
+        while (size() > 0)
+        {
+            final int slot = (int)head & mask;
+            final Orphan orphan = orphans.peek();
+            if (null == orphan || head < tail && indexes[slot] < orphan.index)
+            {
+                abandoned.onEnd(sessionIds[slot], correlationIds[slot]);
+                pop();
+            }
+            else
+            {
+                abandoned.onEnd(orphan.sessionId, orphan.correlationId);
+                pollOrphan();
+            }
+        }
     }
 
     int size()

@@ -129,7 +129,7 @@ public final class Replica
         this.gate = new SessionGate(
             raft, log, applier, pending, decisions, listener, limits.sessions(), this::isRecovering);
         this.reads = new PendingReads(raft, applier, checks, listener, applyLimit, limits.readQueueLength());
-        this.snapshots = new ReplicaSnapshots(store, policy, memberId, log, applier, checks, catchUp);
+        this.snapshots = new ReplicaSnapshots(store, policy, memberId, log, applier, checks, catchUp, listener);
         raft.snapshots().connect(snapshots.exchange, snapshots.exchange);
     }
 
@@ -508,25 +508,42 @@ public final class Replica
         return snapshots.newestIndex();
     }
 
-    /** Stops the state machine, and abandons open commands. Idempotent. */
+    /** The first part of {@link #stop()}. After an error, the next call goes on with the remaining commands. */
+    public void abandonCommands()
+    {
+        pending.abandon(abandoned);
+    }
+
+    /** Stops the state machine, and abandons open commands. Idempotent, and may be repeated after an error. */
     public void stop()
     {
-        if (isStarted)
+        try
         {
-            isStarted = false;
-            try
+            abandonCommands();
+            if (isStarted && null != archive)
             {
-                pending.abandon(abandoned);
-                if (null != archive)
-                {
-                    archive.show(nowNs);
-                }
+                archive.show(nowNs);
             }
-            finally
+        }
+        finally
+        {
+            stopState();
+        }
+    }
+
+    private void stopState()
+    {
+        try
+        {
+            if (isStarted)
             {
+                isStarted = false;
                 snapshots.stop();
-                applier.stop();
             }
+        }
+        finally
+        {
+            applier.stop();
         }
     }
 

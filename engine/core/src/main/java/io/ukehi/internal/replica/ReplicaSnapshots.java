@@ -65,6 +65,7 @@ final class ReplicaSnapshots
     final Retention retention;
     final SchemaKeeper schemas;
     private final CatchUp catchUp;
+    private final ReplicaListener listener;
     /** Whether nobody has set the number of entries between two snapshots. */
     boolean isPolicyDefault;
     /** This run has repeated the past only after this entry: it has loaded a snapshot, or accepted a difference. */
@@ -82,6 +83,7 @@ final class ReplicaSnapshots
     private SnapshotOutput output;
     private RecordWriter writer;
     private FrozenState frozen;
+    private SnapshotStall stall;
     private SnapshotManifest manifest;
     private final UnsafeBuffer sessions = new UnsafeBuffer(NO_BYTES);
     private boolean hasTurn;
@@ -109,8 +111,10 @@ final class ReplicaSnapshots
         final RaftLog log,
         final CommandApplier applier,
         final Checks checks,
-        final CatchUp catchUp)
+        final CatchUp catchUp,
+        final ReplicaListener listener)
     {
+        this.listener = listener;
         this.store = store;
         this.policy = policy;
         this.log = log;
@@ -444,6 +448,7 @@ final class ReplicaSnapshots
         hasTurn = schedule.isAtOwnTime && !schedule.isAtSetLimit(applier.appliedBytes(), nowNs) ||
             isPressing() || !applier.isAppliedDuringSnapshot();
         frozenLength = expectedLength(task);
+        stall = new SnapshotStall(task, listener, nowNs);
         turns.end();
         isUrgent = false;
         isNeeded = schedule.isRequested;
@@ -487,6 +492,7 @@ final class ReplicaSnapshots
         writer.beginSlice(slice);
         final boolean isWritten = frozen.doWork();
         final int written = slice - writer.budget();
+        stall.onCall(isTaskOpen && 0 == written && output.hasRoom(), isUrgent, nowNs);
         taskLength += isTaskOpen ? written : 0;
         rates.onWritten(isTaskOpen && isUrgent ? 0 : written);
         if (isWritten)
@@ -563,6 +569,7 @@ final class ReplicaSnapshots
         frozen.close();
         frozen = null;
         writer = null;
+        stall = null;
         if (sessions.capacity() > MAX_KEPT_LENGTH)
         {
             sessions.wrap(NO_BYTES);

@@ -23,6 +23,7 @@ import io.ukehi.internal.statemachine.SessionState;
 import io.ukehi.raft.Role;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
+import io.ukehi.statemachine.SnapshotTask;
 import io.ukehi.statemachine.StateMachine;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -38,6 +39,7 @@ abstract class ReplicaHarness
     final InMemoryLog log = new InMemoryLog();
     final InMemoryHardState hardState = new InMemoryHardState();
     final RecordingSender sender = new RecordingSender(1);
+    SnapshotStore store;
     final Machine machine = new Machine();
     final Told told = new Told();
     int applyLimit = 1000;
@@ -50,6 +52,7 @@ abstract class ReplicaHarness
     {
         final List<String> calls = new ArrayList<>();
         String poison = "none";
+        SnapshotTask snapshotTask;
 
         @Override
         public void onStart()
@@ -73,6 +76,12 @@ abstract class ReplicaHarness
         }
 
         @Override
+        public SnapshotTask onTakeSnapshot()
+        {
+            return snapshotTask;
+        }
+
+        @Override
         public void onStop()
         {
             calls.add("stop");
@@ -84,6 +93,14 @@ abstract class ReplicaHarness
     {
         final List<String> ends = new ArrayList<>();
         final List<String> roles = new ArrayList<>();
+        final List<String> reports = new ArrayList<>();
+        Runnable beforeAbandoned = () -> {};
+
+        @Override
+        public void onReported(final Throwable problem)
+        {
+            reports.add(problem.getMessage());
+        }
 
         @Override
         public void onRecovered()
@@ -125,6 +142,7 @@ abstract class ReplicaHarness
         @Override
         public void onAbandoned(final long sessionId, final long correlationId)
         {
+            beforeAbandoned.run();
             ends.add(correlationId + " abandoned");
         }
 
@@ -185,10 +203,11 @@ abstract class ReplicaHarness
         {
             members[i] = i + 1;
         }
+        store = SnapshotStore.inMemory();
         replica = new Replica(
             new RaftConfig(1, members).committedTo(committed), log, hardState,
             DoubtStore.NONE,
-            SnapshotStore.inMemory(), SnapshotPolicy.BY_HAND,
+            store, SnapshotPolicy.BY_HAND,
             sender, machine,
             new ReplicaLimits(1000).withApplyLimit(applyLimit).withPendingLimit(pendingLimit), told);
         replica.start();
