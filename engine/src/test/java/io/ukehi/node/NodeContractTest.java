@@ -70,6 +70,7 @@ class NodeContractTest
             row("a callback does not read the metrics", test ->
                 assertNull(test.launch().thrownInCallback(() -> test.node.metrics()))),
             row("a callback does not wait for another thread", NodeContractTest::waitForOtherThread),
+            row("a callback waits only for a future that ends otherwise", NodeContractTest::waitWithOtherEnd),
             row("a future's callback never waits", NodeContractTest::waitInCallbackOfFuture),
             row("an error handler cannot close the node", NodeContractTest::closeInErrorHandler),
             row("a callback cannot close the groups", NodeContractTest::closeGroupsInCallback),
@@ -251,6 +252,18 @@ class NodeContractTest
         done.get();
         assertNull(thrownInCallback(() -> done.thenApplyAsync(
             CommandResult::index, CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS)).join()));
+    }
+
+    private void waitWithOtherEnd() throws Exception
+    {
+        final TimeUnit ms = TimeUnit.MILLISECONDS;
+        assertNull(launch().thrownInCallback(() ->
+        {
+            assertNull(node.submit(COMMAND).completeOnTimeout(null, 20, ms).join());
+            assertNull(node.query(COMMAND).orTimeout(20, ms).exceptionally(timeout -> null).get());
+            assertNull(node.submit(COMMAND).applyToEither(
+                new CompletableFuture<CommandResult>().completeOnTimeout(null, 20, ms), result -> result).join());
+        }));
     }
 
     private void waitInCallbackOfFuture() throws Exception

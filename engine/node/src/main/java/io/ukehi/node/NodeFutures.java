@@ -1,9 +1,13 @@
 package io.ukehi.node;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.agrona.ErrorHandler;
 
@@ -44,10 +48,12 @@ final class NodeFutures
     private final class Guarded<T> extends CompletableFuture<T>
     {
         /** The future that the duty cycle completes. Once it is done, other threads may complete the derived ones. */
-        private final CompletableFuture<?> origin;
+        private final Guarded<?> origin;
+        /** Of an origin: whether a timeout or another stage can end it or a derived future, so that a wait returns. */
+        private volatile boolean hasOtherEnd;
 
         /** @param origin null unless this future is derived from another. */
-        Guarded(final CompletableFuture<?> origin)
+        Guarded(final Guarded<?> origin)
         {
             this.origin = null == origin ? this : origin;
         }
@@ -84,6 +90,99 @@ final class NodeFutures
             return super.join();
         }
 
+        @Override
+        public CompletableFuture<T> orTimeout(final long timeout, final TimeUnit unit)
+        {
+            origin.hasOtherEnd = true;
+            return super.orTimeout(timeout, unit);
+        }
+
+        @Override
+        public CompletableFuture<T> completeOnTimeout(final T value, final long timeout, final TimeUnit unit)
+        {
+            origin.hasOtherEnd = true;
+            return super.completeOnTimeout(value, timeout, unit);
+        }
+
+        @Override
+        public CompletableFuture<T> completeAsync(final Supplier<? extends T> supplier, final Executor executor)
+        {
+            origin.hasOtherEnd = true;
+            return super.completeAsync(supplier, executor);
+        }
+
+        @Override
+        public <U> CompletableFuture<U> applyToEither(
+            final CompletionStage<? extends T> other, final Function<? super T, U> action)
+        {
+            origin.hasOtherEnd = true;
+            return super.applyToEither(other, action);
+        }
+
+        @Override
+        public <U> CompletableFuture<U> applyToEitherAsync(
+            final CompletionStage<? extends T> other, final Function<? super T, U> action)
+        {
+            origin.hasOtherEnd = true;
+            return super.applyToEitherAsync(other, action);
+        }
+
+        @Override
+        public <U> CompletableFuture<U> applyToEitherAsync(
+            final CompletionStage<? extends T> other, final Function<? super T, U> action, final Executor executor)
+        {
+            origin.hasOtherEnd = true;
+            return super.applyToEitherAsync(other, action, executor);
+        }
+
+        @Override
+        public CompletableFuture<Void> acceptEither(
+            final CompletionStage<? extends T> other, final Consumer<? super T> action)
+        {
+            origin.hasOtherEnd = true;
+            return super.acceptEither(other, action);
+        }
+
+        @Override
+        public CompletableFuture<Void> acceptEitherAsync(
+            final CompletionStage<? extends T> other, final Consumer<? super T> action)
+        {
+            origin.hasOtherEnd = true;
+            return super.acceptEitherAsync(other, action);
+        }
+
+        @Override
+        public CompletableFuture<Void> acceptEitherAsync(
+            final CompletionStage<? extends T> other, final Consumer<? super T> action, final Executor executor)
+        {
+            origin.hasOtherEnd = true;
+            return super.acceptEitherAsync(other, action, executor);
+        }
+
+        @Override
+        public CompletableFuture<Void> runAfterEither(
+            final CompletionStage<?> other, final Runnable action)
+        {
+            origin.hasOtherEnd = true;
+            return super.runAfterEither(other, action);
+        }
+
+        @Override
+        public CompletableFuture<Void> runAfterEitherAsync(
+            final CompletionStage<?> other, final Runnable action)
+        {
+            origin.hasOtherEnd = true;
+            return super.runAfterEitherAsync(other, action);
+        }
+
+        @Override
+        public CompletableFuture<Void> runAfterEitherAsync(
+            final CompletionStage<?> other, final Runnable action, final Executor executor)
+        {
+            origin.hasOtherEnd = true;
+            return super.runAfterEitherAsync(other, action, executor);
+        }
+
         private void checkWait()
         {
             if (isWaitInVain())
@@ -94,7 +193,7 @@ final class NodeFutures
 
         private boolean isWaitInVain()
         {
-            return !isDone() && !origin.isDone() && Thread.currentThread() == runner.get();
+            return !isDone() && !origin.isDone() && !origin.hasOtherEnd && Thread.currentThread() == runner.get();
         }
     }
 }

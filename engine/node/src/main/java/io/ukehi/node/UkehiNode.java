@@ -52,7 +52,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>
  * <b>Futures</b> refuse a wait in a callback of the duty cycle, which alone could complete them: {@code get} and
  * {@code join} throw {@link IllegalStateException}, and {@code get} with a timeout throws {@link TimeoutException} at
- * once.
+ * once. A future that can end otherwise, as with {@code orTimeout}, allows the wait, and the node stands still for that
+ * time. Futures of clients and of {@code CompletableFuture.allOf} cannot see the mistake, and block the node.
  */
 public final class UkehiNode implements AutoCloseable
 {
