@@ -63,6 +63,7 @@ class FullHeapTest
         private static final long LIMIT_NS = TIMEOUT.toNanos();
         private static Object[] rows;
         private static volatile boolean isFull;
+        private static volatile boolean hasGrown;
 
         static void fill()
         {
@@ -101,8 +102,33 @@ class FullHeapTest
                 fill(1000);
                 isMet = condition.getAsBoolean();
             }
-            rows = null;
+            empty();
             return isMet;
+        }
+
+        /** Lets the state machine fill the heap. Returns whether the condition came true while that was full. */
+        static boolean leaveFullUntil(final BooleanSupplier condition)
+        {
+            // A first call may allocate.
+            boolean isMet = condition.getAsBoolean();
+            LockSupport.parkNanos(1);
+            long grownNs = System.nanoTime();
+            isFull = true;
+            while (!isMet && System.nanoTime() - grownNs < LIMIT_NS)
+            {
+                grownNs = hasGrown ? grownNs : System.nanoTime();
+                LockSupport.parkNanos(10_000_000);
+                isMet = condition.getAsBoolean();
+            }
+            empty();
+            return isMet;
+        }
+
+        /** Without a collection, G1 may still refuse the next allocation. */
+        private static void empty()
+        {
+            rows = null;
+            System.gc();
         }
 
         static void exitAfter(final Executable program)
@@ -130,6 +156,7 @@ class FullHeapTest
         private final Path directory;
         private final String setUp;
         private volatile boolean isBusy;
+        private volatile boolean hasHeardFailure;
         private volatile Object state;
 
         Member(final Path directory, final String setUp) throws IOException
@@ -153,7 +180,24 @@ class FullHeapTest
             {
                 LockSupport.parkNanos(1_000_000);
             }
+            if (isBusy && setUp.endsWith("state"))
+            {
+                fillForGood();
+            }
             state = isBusy ? new byte[16 * 1024 * 1024] : null;
+        }
+
+        /** A growing state takes whatever other threads release when they meet the full heap first. */
+        private void fillForGood()
+        {
+            final long growthNs = "growing state".equals(setUp) ? 2 * Heap.HOLD_NS : 0;
+            Heap.fill();
+            for (final long beganNs = System.nanoTime(); System.nanoTime() - beganNs < growthNs; )
+            {
+                LockSupport.parkNanos(10_000_000);
+                Heap.fill(1000);
+            }
+            Heap.hasGrown = true;
         }
 
         @Override
@@ -172,6 +216,7 @@ class FullHeapTest
         public void onFailure(final Throwable failure)
         {
             heard.add(failure);
+            hasHeardFailure = true;
         }
 
         private NodeContext context(final int groupId)
@@ -207,7 +252,9 @@ class FullHeapTest
                 final List<CompletableFuture<?>> later = List.of(
                     node.submit(new byte[0]), node.query(new byte[0]), node.members(),
                     node.client().submit(new byte[0]));
-                assertTrue(Heap.holdUntil(() -> !node.isLeader() & node.isStopped()), "stopped with a full heap");
+                assertTrue(setUp.endsWith("state") ?
+                    Heap.leaveFullUntil(() -> hasHeardFailure & first.isDone() & later.get(0).isDone()) :
+                    Heap.holdUntil(() -> !node.isLeader() & node.isStopped()), "stopped with a full heap");
 
                 await(() -> heard.getLast() instanceof Throwable);
                 assertSame(node.failure(), heard.getLast());
@@ -321,6 +368,14 @@ class FullHeapTest
     @ParameterizedTest
     @CsvSource({"plain, G1", "plain, Parallel", "embedded, G1", "invoked, G1", "groups, G1"})
     void shouldStopAndTellEverybodyWhenTheHeapIsFull(final String setUp, final String collector) throws Exception
+    {
+        Child.run(0, jvm(collector).program(Member.class, directory, setUp));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"state, G1", "growing state, G1"})
+    void shouldTellEverybodyWhenTheStateHasFilledTheHeapForGood(final String setUp, final String collector)
+        throws Exception
     {
         Child.run(0, jvm(collector).program(Member.class, directory, setUp));
     }

@@ -17,9 +17,10 @@ record CycleStack(List<StackTraceElement> frames, boolean isRunnable)
 {
     private static final Pattern OF_OTHERS =
         Pattern.compile("(java|javax|jdk|sun|io\\.ukehi|io\\.aeron|org\\.agrona)\\..*");
-    /** The innermost frames of a running thread that spins, or waits for the network. */
+    /** The innermost frames of a running thread that spins, or waits for the network or for a file's lock. */
     private static final Pattern WAITING = Pattern.compile(
-        "java\\.lang\\.Thread|sun\\.nio\\.ch\\.(Net|SocketDispatcher|DatagramChannelImpl|W?EPoll|KQueue)");
+        "(java\\.lang\\.Thread|sun\\.nio\\.ch\\.(Net|SocketDispatcher|DatagramChannelImpl|W?EPoll|KQueue))\\.\\w+|" +
+        "sun\\.nio\\.ch\\.\\w*FileDispatcherImpl\\.lock0");
     private static final String SNAPSHOTS = "io.ukehi.internal.replica.ReplicaSnapshots";
 
     /** @param thread that runs the cycle; null if there is none. */
@@ -45,7 +46,8 @@ record CycleStack(List<StackTraceElement> frames, boolean isRunnable)
     boolean hasMovedSince(final CycleStack earlier)
     {
         return !frames.equals(earlier.frames) ||
-            isRunnable && !frames.isEmpty() && !WAITING.matcher(frames.getFirst().getClassName()).matches();
+            isRunnable && !frames.isEmpty() &&
+            !WAITING.matcher(frames.getFirst().getClassName() + "." + frames.getFirst().getMethodName()).matches();
     }
 
     /** Whether the state machine applies a command or a timer. */

@@ -77,8 +77,10 @@ final class EventThread
         }
     }
 
+    /** Throws only before the event is in the queue, so a call that has lacked memory can be repeated. */
     void post(final Kind kind, final Runnable call)
     {
+        reportIfSlow();
         final Event event = new Event(kind, call);
         newest.set(kind.ordinal(), event);
         queue.add(event);
@@ -87,19 +89,25 @@ final class EventThread
             dropOne();
         }
         LockSupport.unpark(thread);
-        reportIfSlow();
     }
 
     private void dropOne()
     {
-        for (final Event event : queue)
+        try
         {
-            if (event != newest.get(event.kind.ordinal()) && queue.remove(event))
+            for (final Event event : queue)
             {
-                size.decrementAndGet();
-                droppedCount.incrementAndGet();
-                return;
+                if (event != newest.get(event.kind.ordinal()) && queue.remove(event))
+                {
+                    size.decrementAndGet();
+                    droppedCount.incrementAndGet();
+                    return;
+                }
             }
+        }
+        catch (final OutOfMemoryError ignore)
+        {
+            // The queue holds one event more than its capacity.
         }
     }
 

@@ -45,8 +45,15 @@ final class HangWatch implements Agent
     /** Null while the duty cycle moves, or no thread is to run it. */
     private CycleStack stack;
     private State state = State.MOVING;
-    /** Helper thread. */
-    private State reported = State.MOVING;
+    /** The place in that stack, and the value of {@link #stillNs} at which the thread came there. */
+    private String place;
+    private long placeNs;
+    /** Helper thread. Null if the present standstill is not reported. */
+    private News reported;
+
+    private record News(State state, String place, String text)
+    {
+    }
 
     private enum State
     {
@@ -85,25 +92,37 @@ final class HangWatch implements Agent
     @Override
     public int doWork()
     {
-        final String news = news();
+        final News news = news();
         if (null != news)
         {
-            errors.onError(new IllegalStateException(news));
+            errors.onError(new IllegalStateException(news.text));
+            // Only now, because the report may lack memory.
+            reported = news;
         }
         return 0;
     }
 
     /** What the log does not say yet; null if there is nothing. */
-    private synchronized String news()
+    private synchronized News news()
     {
-        final String text = look() == reported || State.MOVING == state ? null : State.HANGING == state ?
-            name + " " + WHAT + " (" + stack.place() + "), and is no longer live. A state machine and its " +
+        if (State.MOVING == look())
+        {
+            reported = null;
+            return null;
+        }
+        // A step that is excused may get stuck later, in a call that the JVM shows as running.
+        final boolean isAtNewPlace = null != reported && State.EXCUSED == state && stillNs - placeNs >= LIMIT_NS &&
+            !place.equals(reported.place);
+        if (null != reported && state == reported.state && !isAtNewPlace)
+        {
+            return null;
+        }
+        return new News(state, place, State.HANGING == state ?
+            name + " " + WHAT + " (" + place + "), and is no longer live. A state machine and its " +
             "listeners must not wait for locks or for other services: restart the member, and correct that" :
             name + " has been in one step of a snapshot or of its start for " +
-            TimeUnit.NANOSECONDS.toSeconds(stillNs) + " s (" + stack.place() + "), and does nothing else meanwhile. " +
-            "It still counts as live. If the step does not end, restart the member, and correct that code";
-        reported = state;
-        return text;
+            TimeUnit.NANOSECONDS.toSeconds(stillNs) + " s (" + place + "), and does nothing else meanwhile. " +
+            "It still counts as live. If the step does not end, restart the member, and correct that code");
     }
 
     private synchronized State look()
@@ -130,6 +149,7 @@ final class HangWatch implements Agent
         stackNs = 0;
         movedNs = 0;
         stack = null;
+        place = null;
         state = State.MOVING;
     }
 
@@ -141,6 +161,9 @@ final class HangWatch implements Agent
             return;
         }
         movedNs = null != stack && present.hasMovedSince(stack) ? stillNs : movedNs;
+        final String presentPlace = present.place();
+        placeNs = presentPlace.equals(place) ? placeNs : stillNs;
+        place = presentPlace;
         stack = present;
         stackNs = stillNs;
         // Only a new cycle or entry ends a hang, so that a loop around a wait is reported once.

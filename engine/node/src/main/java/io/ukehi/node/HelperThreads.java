@@ -56,12 +56,12 @@ final class HelperThreads implements AutoCloseable
     /** The watches allocate for their reports, and the node can do without those while the heap is full. */
     private final class Watches implements Agent
     {
-        private final ThreadGuard guard = new ThreadGuard(parts.errors);
+        private final ThreadGuard guard = ThreadGuard.ofDutyCycle(parts.errors::deliver);
         private final Runnable[] looks;
 
         Watches(final HangWatch hangs, final CommandWatch commands)
         {
-            looks = new Runnable[]{hangs::doWork, commands::doWork, parts.events::watchListeners};
+            looks = new Runnable[]{hangs::doWork, commands::doWork, parts.events::watchListeners, guard::keepReserve};
         }
 
         @Override

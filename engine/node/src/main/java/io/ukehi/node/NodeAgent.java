@@ -153,11 +153,12 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         readClients = new CompiledApart(clients::poll);
         runReplica = new CompiledApart(nowNs -> replica.doWork());
         writeClients = new CompiledApart(clients::doWork);
-        guard = new ThreadGuard(errors);
+        guard = ThreadGuard.ofDutyCycle(errors::deliver);
         lastSteps = Stream.<Runnable>of(
-            ifFailed(() -> errors.onError(failure)),
+            ifFailed(() -> errors.deliver(failure)),
             ifFailed(nodeEvents::awaitLogger),
             ifFailed(replica::onFailure),
+            replica::abandonCommands,
             replica::stop,
             commands::close,
             admin::close,

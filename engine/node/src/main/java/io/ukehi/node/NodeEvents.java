@@ -8,6 +8,7 @@ import io.ukehi.internal.raft.RaftListener;
 import io.ukehi.internal.report.ErrorLog;
 import io.ukehi.internal.report.EventHistory;
 import io.ukehi.internal.settings.NodeAddress;
+import io.ukehi.internal.thread.ThreadGuard;
 import io.ukehi.raft.MemberState;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
@@ -26,8 +27,18 @@ final class NodeEvents
 {
     private static final long CLOSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
 
-    private record Recipient(NodeListener listener, EventThread thread)
+    private static final class Recipient
     {
+        private final NodeListener listener;
+        private final EventThread thread;
+        /** What the last event in its queue was about. */
+        private Object subject;
+
+        Recipient(final NodeListener listener, final EventThread thread)
+        {
+            this.listener = listener;
+            this.thread = thread;
+        }
     }
 
     final EventHistory history = new EventHistory();
@@ -36,9 +47,11 @@ final class NodeEvents
     private final String name;
     private final ErrorPrinter errorLines;
     private final EventThread logThread;
+    private final ThreadGuard logGuard = new ThreadGuard(this::onLoggerError);
     private final List<Recipient> recipients = new ArrayList<>();
     private volatile boolean isClosed;
     private RoleChange role;
+    private RoleChange toldRole;
     private Membership members;
     private long snapshotIndex;
 
@@ -54,7 +67,7 @@ final class NodeEvents
         for (final NodeListener listener : context.listeners())
         {
             recipients.add(new Recipient(listener, new EventThread(context.threadName() + "-listener",
-                "the listener " + listener.getClass().getName() + " of " + name, errors, clock)));
+                "the listener " + listener.getClass().getName() + " of " + name, errors::deliver, clock)));
         }
     }
 
@@ -136,7 +149,7 @@ final class NodeEvents
         }
         else
         {
-            logThread.post(EventThread.Kind.LINE, call);
+            logThread.post(EventThread.Kind.LINE, () -> logGuard.repeat(call));
         }
     }
 
@@ -160,22 +173,32 @@ final class NodeEvents
             JdkLogging.isAtDefaults(context.logger().getName());
     }
 
-    private void tell(final EventThread.Kind kind, final Consumer<NodeListener> event)
+    /** A call that has lacked memory can be repeated with the same subject, and then skips the listeners that know. */
+    private void tell(final EventThread.Kind kind, final Object subject, final Consumer<NodeListener> event)
     {
-        recipients.forEach(recipient -> recipient.thread.post(kind, () -> event.accept(recipient.listener)));
+        for (final Recipient recipient : recipients)
+        {
+            if (recipient.subject != subject)
+            {
+                recipient.thread.post(kind, () -> event.accept(recipient.listener));
+                recipient.subject = subject;
+            }
+        }
     }
 
     void onRole(final MemberState state, final long term, final int leaderId)
     {
         // Not with equals(), whose first call would hold up the duty cycle while the JVM links it.
-        if (null != role && role.role() == state && role.term() == term && role.leaderId() == leaderId)
+        if (null == role || role.role() != state || role.term() != term || role.leaderId() != leaderId)
+        {
+            role = new RoleChange(state, term, leaderId);
+        }
+        if (role == toldRole)
         {
             return;
         }
-        final RoleChange change = new RoleChange(state, term, leaderId);
-        tell(EventThread.Kind.ROLE, listener -> listener.onRoleChange(change));
-        // Only now, so that a call which has lacked memory can be repeated.
-        role = change;
+        final RoleChange change = role;
+        tell(EventThread.Kind.ROLE, change, listener -> listener.onRoleChange(change));
         info(switch (state)
         {
             case LEADER -> "leads in term " + term;
@@ -185,6 +208,7 @@ final class NodeEvents
             default -> leaderId < 0 ?
                 "waits for a leader in term " + term : "follows member " + leaderId + " in term " + term;
         });
+        toldRole = change;
     }
 
     /** Many configurations change only limits, and those are no event for a listener. */
@@ -208,7 +232,7 @@ final class NodeEvents
         if (!voters.isEmpty() && !found.equals(members))
         {
             members = found;
-            tell(EventThread.Kind.MEMBERS, listener -> listener.onMembers(found));
+            tell(EventThread.Kind.MEMBERS, found, listener -> listener.onMembers(found));
         }
     }
 
@@ -219,7 +243,7 @@ final class NodeEvents
         {
             snapshotIndex = index;
             info("has a snapshot at index " + index);
-            tell(EventThread.Kind.SNAPSHOT, listener -> listener.onSnapshot(index));
+            tell(EventThread.Kind.SNAPSHOT, index, listener -> listener.onSnapshot(index));
         }
     }
 
@@ -231,7 +255,7 @@ final class NodeEvents
     /** @param failure was reported as an error already. */
     void onFailure(final Throwable failure)
     {
-        tell(EventThread.Kind.FAILURE, listener -> listener.onFailure(failure));
+        tell(EventThread.Kind.FAILURE, failure, listener -> listener.onFailure(failure));
     }
 
     /** Reports a listener that blocks, even if no further event comes. */

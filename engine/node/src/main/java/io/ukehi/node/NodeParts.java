@@ -256,7 +256,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
     private void start()
     {
         final String name = "member " + context.memberId();
-        hangs = new HangWatch(name, agent, storage.log.lastIndex(), this::stackOfCycle, clock, errors);
+        hangs = new HangWatch(name, agent, storage.log.lastIndex(), this::stackOfCycle, clock, errors::deliver);
         helpers.start(agent.roleName(), hangs, new CommandWatch(
             name, agent, this::runner, context.electionTimeoutMinNs(), clock,
             (text, index) -> errors.onError(new SlowCommandException(text, index))));

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class HangWatchTest implements CommandWatch.Watched
@@ -30,9 +31,19 @@ class HangWatchTest implements CommandWatch.Watched
     private long index = START_INDEX;
     private boolean isRecovering;
     private boolean isRunnable;
+    private boolean isHeapFull;
     private final HangWatch watch =
         new HangWatch("member 1", this, START_INDEX,
-            () -> null == frames ? null : new CycleStack(frames, isRunnable), () -> nowNs, errors::add);
+            () -> null == frames ? null : new CycleStack(frames, isRunnable), () -> nowNs, this::onError);
+
+    private void onError(final Throwable error)
+    {
+        if (isHeapFull)
+        {
+            throw new OutOfMemoryError("of a test");
+        }
+        errors.add(error);
+    }
 
     private static StackTraceElement frame(final String method)
     {
@@ -115,7 +126,9 @@ class HangWatchTest implements CommandWatch.Watched
     }
 
     @ParameterizedTest
-    @CsvSource({"jdk.internal.misc.Unsafe.park, false", "sun.nio.ch.Net.poll, true", "java.lang.Thread.yield0, true"})
+    @CsvSource({
+        "jdk.internal.misc.Unsafe.park, false", "sun.nio.ch.Net.poll, true", "java.lang.Thread.yield0, true",
+        "sun.nio.ch.UnixFileDispatcherImpl.lock0, true"})
     void shouldNotBeLiveWhenASnapshotWaitsAtOnePlace(final String innermost, final boolean isShownRunnable)
         throws ClassNotFoundException
     {
@@ -177,5 +190,28 @@ class HangWatchTest implements CommandWatch.Watched
             nowNs += 10 * SECOND_NS;
         }
         assertNotNull(watch.problem());
+    }
+
+    @Test
+    void shouldReportAHangLaterWhenTheFirstReportHasLackedMemory()
+    {
+        isHeapFull = true;
+        assertThrows(OutOfMemoryError.class, () -> problemAfter(70));
+        isHeapFull = false;
+        problemAfter(5);
+        assertPlaceIsLogged(1, "shop.Orders.apply");
+    }
+
+    @Test
+    void shouldLogTheNewPlaceWhenALongSnapshotGoesOnToReadAPipe() throws ClassNotFoundException
+    {
+        frames = inSnapshot("java.util.HashMap.putAll", "begin");
+        isRunnable = true;
+        problemAfter(100);
+        assertPlaceIsLogged(1, "shop.Orders.freeze");
+        errors.clear();
+        frames = List.of(frame("java.io.FileInputStream.readBytes"), frame("shop.Orders.askTool"), frames.getLast());
+        problemAfter(1000);
+        assertPlaceIsLogged(1, "shop.Orders.askTool");
     }
 }

@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.ErrorHandler;
 
-/** Counts errors and passes them to the error handler. Any thread; never throws. */
+/** Counts errors and passes them to the error handler. Any thread; only {@link #deliver} throws. */
 public final class ErrorLog implements ErrorHandler
 {
     private final AtomicLong count = new AtomicLong();
@@ -26,6 +26,7 @@ public final class ErrorLog implements ErrorHandler
     {
         try
         {
+            add(throwable.getClass());
             pass(throwable);
         }
         catch (final OutOfMemoryError ignore)
@@ -34,13 +35,38 @@ public final class ErrorLog implements ErrorHandler
         }
     }
 
+    /**
+     * As {@link #onError}, for a caller that tries again when the heap has room.
+     *
+     * @throws OutOfMemoryError if the report has lacked memory. The error is then not counted.
+     */
+    public void deliver(final Throwable throwable)
+    {
+        final AtomicLong ofKind = countOf(throwable.getClass());
+        count.incrementAndGet();
+        ofKind.incrementAndGet();
+        try
+        {
+            pass(throwable);
+        }
+        catch (final OutOfMemoryError thrown)
+        {
+            count.decrementAndGet();
+            ofKind.decrementAndGet();
+            throw thrown;
+        }
+    }
+
     private void pass(final Throwable throwable)
     {
-        add(throwable.getClass());
         final boolean isOutermost = callers.add(Thread.currentThread());
         try
         {
             next.onError(throwable);
+        }
+        catch (final OutOfMemoryError lack)
+        {
+            throw lack;
         }
         catch (final Throwable thrown)
         {
@@ -63,7 +89,12 @@ public final class ErrorLog implements ErrorHandler
     public void add(final Class<? extends Throwable> type)
     {
         count.incrementAndGet();
-        kinds.computeIfAbsent(type, kind -> new AtomicLong()).incrementAndGet();
+        countOf(type).incrementAndGet();
+    }
+
+    private AtomicLong countOf(final Class<?> type)
+    {
+        return kinds.computeIfAbsent(type, kind -> new AtomicLong());
     }
 
     public long count()

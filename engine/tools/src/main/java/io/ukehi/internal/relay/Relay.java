@@ -48,7 +48,8 @@ public final class Relay implements AutoCloseable
     private final StreamClaim claim;
     private final Programs programs;
     private final ThreadGuard guard;
-    private final Runnable tellFailure = this::tellFailure;
+    private final Runnable noMark = () -> {};
+    private final Runnable[] lastSteps = {this::tellFailure};
     private Throwable failure;
 
     /** Ends the client's wait for the cluster. */
@@ -95,7 +96,7 @@ public final class Relay implements AutoCloseable
         catch (final Throwable thrown)
         {
             failure = thrown;
-            guard.complete(tellFailure);
+            guard.finish(null, noMark, lastSteps);
             throw thrown;
         }
     }

@@ -59,7 +59,8 @@ public final class ErrorPrinter implements ErrorHandler
         }
         final long[] before = {0};
         // Indexes, lengths and times differ between repetitions.
-        final Repeats repeats = kinds.compute(text.replaceAll("[0-9]+", "0"), (kind, last) ->
+        final String key = text.replaceAll("[0-9]+", "0");
+        final Repeats repeats = kinds.compute(key, (kind, last) ->
         {
             if (null == last)
             {
@@ -72,9 +73,19 @@ public final class ErrorPrinter implements ErrorHandler
             before[0] = last.count + 1;
             return new Repeats(nowNs, Math.min(2 * last.pauseNs, LONGEST_PAUSE_NS), 0);
         });
-        if (0 == repeats.count)
+        if (0 != repeats.count)
+        {
+            return;
+        }
+        try
         {
             output.accept(text + (before[0] > 1 ? " (" + before[0] + " times since it was printed last)" : ""), error);
+        }
+        catch (final OutOfMemoryError lack)
+        {
+            // Another attempt must not count as a repetition.
+            kinds.remove(key);
+            throw lack;
         }
     }
 }

@@ -6,13 +6,19 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Finds out whether the heap has room, and waits until it has. A state that has filled the heap never gives any back,
- * so this class keeps a reserve for the whole process, and releases it after some seconds without room. Any thread.
+ * so this class keeps reserves for the last steps of threads. Any thread.
  */
 final class HeapRoom
 {
-    /** G1 allocates only in free regions. It divides the heap into at least 1,024 of them, with 1 to 32 MiB each. */
-    private static final int RESERVE_LENGTH =
-        Math.clamp(Runtime.getRuntime().maxMemory() / 1024, 2 * 1024 * 1024, 64 * 1024 * 1024) - 1024;
+    /** G1 allocates only in free regions. They have 1 to 32 MiB, and beyond 1 MiB at most this part of the heap. */
+    private static final long REGION_LENGTH =
+        Math.clamp(Runtime.getRuntime().maxMemory() / 1024, 1024 * 1024, 32 * 1024 * 1024);
+
+    /** For any thread that ends. */
+    static final Reserve COMMON = new Reserve(2);
+    /** A state that still grows takes the common reserve if another thread meets the full heap first. */
+    static final Reserve OF_DUTY_CYCLES = new Reserve(4);
+
     private static final int PROBE_LENGTH = 256 * 1024;
     private static final int MAX_CAUSES = 16;
     private static final long MIN_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -21,9 +27,8 @@ final class HeapRoom
 
     /** The class loader allocates when it is first asked for a class, even for one of the JDK. */
     private static final List<Class<?>> LOADED_IN_ADVANCE =
-        List.of(OutOfMemoryError.class, Throwable.class, Thread.class, LockSupport.class, Math.class);
+        List.of(OutOfMemoryError.class, Throwable.class, Thread.class, LockSupport.class, Math.class, System.class);
 
-    private static volatile byte[] reserve;
     /** A field, because the compiler would remove an allocation that nobody can see. */
     private static volatile byte[] probe;
 
@@ -31,18 +36,53 @@ final class HeapRoom
     {
     }
 
-    static void keepReserve()
+    /** Memory that the whole process shares. */
+    static final class Reserve
     {
-        try
+        /** A released reserve is taken again only if so many times its length are free. */
+        private static final int ROOM_FACTOR = 4;
+        /** And only after this time, because last steps run meanwhile, and a vain attempt costs a full collection. */
+        private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(10);
+
+        private final int length;
+        private volatile byte[] bytes;
+        private volatile boolean wasMissing;
+        private volatile long missedNs;
+
+        private Reserve(final int regionCount)
         {
-            if (null == reserve)
+            // The array's header must not begin another region.
+            length = (int)Math.min(regionCount * REGION_LENGTH, Runtime.getRuntime().maxMemory() / 16) - 1024;
+        }
+
+        /** Takes the memory unless it has it, or last steps may still need it. */
+        void keep()
+        {
+            try
             {
-                reserve = new byte[RESERVE_LENGTH];
+                if (null == bytes &&
+                    (!wasMissing || System.nanoTime() - missedNs > PAUSE_NS && freeLength() / ROOM_FACTOR > length))
+                {
+                    bytes = new byte[length];
+                }
+            }
+            catch (final OutOfMemoryError ignore)
+            {
+                release();
             }
         }
-        catch (final OutOfMemoryError ignore)
+
+        private void release()
         {
-            // The next node or client tries again.
+            missedNs = System.nanoTime();
+            wasMissing = true;
+            bytes = null;
+        }
+
+        private static long freeLength()
+        {
+            final Runtime runtime = Runtime.getRuntime();
+            return runtime.maxMemory() - runtime.totalMemory() + runtime.freeMemory();
         }
     }
 
@@ -75,8 +115,10 @@ final class HeapRoom
      * Returns when two looks in a row have found room. One is not enough, because a thread that still fills the heap
      * takes the reserve within a moment, and a class that fails to initialize then is unusable for ever. Keeps the
      * interrupt flag.
+     *
+     * @param reserve is released with the common one after a second without room; null if the caller can wait.
      */
-    static void await()
+    static void await(final Reserve reserve)
     {
         boolean isInterrupted = false;
         boolean hadRoom = false;
@@ -86,10 +128,11 @@ final class HeapRoom
             if (!hasRoom)
             {
                 pauseNs = Math.min(2 * pauseNs, MAX_PAUSE_NS);
-                if (MAX_PAUSE_NS == pauseNs)
+                if (MAX_PAUSE_NS == pauseNs && null != reserve)
                 {
                     // Not earlier, because the thread that has filled the heap may not have got its error yet.
-                    reserve = null;
+                    COMMON.release();
+                    reserve.release();
                 }
             }
             hadRoom = hasRoom;

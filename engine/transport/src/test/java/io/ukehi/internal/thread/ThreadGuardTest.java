@@ -69,4 +69,12 @@ class ThreadGuardTest
         guard.keepRunning(step("loop", 1, new OutOfMemoryError("heap")));
         assertEquals(List.of("loop", "reported heap", "loop"), events);
     }
+
+    @Test
+    void shouldRepeatAReportWhenItHasLackedMemory()
+    {
+        final Runnable handler = step("handler", 1, new OutOfMemoryError());
+        new ThreadGuard(error -> handler.run()).report(new IllegalStateException());
+        assertEquals(List.of("handler", "handler"), events);
+    }
 }
