@@ -437,7 +437,7 @@ class ReplicaSnapshotTest
         open();
         final CommandApplier applier = new CommandApplier(wal, new KvStateMachine(), null, 1024);
         final SnapshotExchange exchange =
-            new ReplicaSnapshots(store, policy, 1, wal, applier, replica.checks(), null).exchange;
+            new ReplicaSnapshots(store, policy, 1, wal, applier, replica.checks(), null, new Listener()).exchange;
         final UnsafeBuffer offer = new UnsafeBuffer(new byte[4096]);
         final int length = store.newest().encode(offer, 0);
         assertTrue(exchange.begin(exchange.read(offer, 0, length)));
