@@ -27,7 +27,7 @@ final class HeapRoom
 
     /** The class loader allocates when it is first asked for a class, even for one of the JDK. */
     private static final List<Class<?>> LOADED_IN_ADVANCE =
-        List.of(OutOfMemoryError.class, Throwable.class, Thread.class, LockSupport.class, Math.class, System.class);
+        List.of(OutOfMemoryError.class, Throwable.class, Thread.class, LockSupport.class, Math.class);
 
     /** A field, because the compiler would remove an allocation that nobody can see. */
     private static volatile byte[] probe;
@@ -39,15 +39,13 @@ final class HeapRoom
     /** Memory that the whole process shares. */
     static final class Reserve
     {
-        /** A released reserve is taken again only if so many times its length are free. */
+        /** A released reserve is taken again only if so many times its length have become free. */
         private static final int ROOM_FACTOR = 4;
-        /** And only after this time, because last steps run meanwhile, and a vain attempt costs a full collection. */
-        private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(10);
 
         private final int length;
         private volatile byte[] bytes;
-        private volatile boolean wasMissing;
-        private volatile long missedNs;
+        /** A full heap may show free bytes that nobody can use, and a vain attempt costs a full collection. */
+        private volatile long neededLength;
 
         private Reserve(final int regionCount)
         {
@@ -60,8 +58,7 @@ final class HeapRoom
         {
             try
             {
-                if (null == bytes &&
-                    (!wasMissing || System.nanoTime() - missedNs > PAUSE_NS && freeLength() / ROOM_FACTOR > length))
+                if (null == bytes && freeLength() >= neededLength)
                 {
                     bytes = new byte[length];
                 }
@@ -74,8 +71,7 @@ final class HeapRoom
 
         private void release()
         {
-            missedNs = System.nanoTime();
-            wasMissing = true;
+            neededLength = Math.min(freeLength() + (long)ROOM_FACTOR * length, Runtime.getRuntime().maxMemory() / 2);
             bytes = null;
         }
 
