@@ -74,6 +74,7 @@ class NodeContractTest
             row("a future's callback never waits", NodeContractTest::waitInCallbackOfFuture),
             row("an error handler cannot close the node", NodeContractTest::closeInErrorHandler),
             row("a callback cannot close the groups", NodeContractTest::closeGroupsInCallback),
+            row("a state machine submits no command in a replay", NodeContractTest::submitInReplay),
             row("a command listener does not throw", NodeContractTest::throwInCommandListener),
             row("a listener takes no longer than a second", NodeContractTest::blockInListener),
             row("a failed node's onStop returns", NodeContractTest::blockInOnStop));
@@ -244,6 +245,30 @@ class NodeContractTest
         onOutcome = () -> thrown.complete(thrownBy(call));
         offer();
         return thrown.get(10, TimeUnit.SECONDS);
+    }
+
+    private void submitInReplay() throws Exception
+    {
+        launch();
+        onCommand = () ->
+        {
+            onCommand = () -> {};
+            node.submit(COMMAND);
+        };
+        node.submit(COMMAND).get();
+        node.close();
+        assertEquals(List.of(), errors);
+
+        onCommand = () ->
+        {
+            onCommand = () -> {};
+            gate.acquireUninterruptibly();
+            node.submit(COMMAND);
+        };
+        node = UkehiNode.launch(context());
+        open.add(node);
+        gate.release();
+        await(() -> errors.toString().contains("submits a command while the node replays"));
     }
 
     private void waitForOtherThread() throws Exception

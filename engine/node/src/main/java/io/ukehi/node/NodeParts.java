@@ -87,6 +87,8 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
     final NodeArchive archive;
     /** Volatile, for threads of the HTTP endpoint, which answer before all parts are open. */
     volatile NodeAgent agent;
+    /** It holds the claim on the state machine, which must end even if no agent is made. */
+    private volatile NodeReplica member;
     private HttpEndpoint http;
     private final SharedDriver shared;
     /** Null with security off, and for all groups but the first, so that a datagram is counted once. */
@@ -189,7 +191,8 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
                     ", and starts with an empty state");
             }
             helpers = new HelperThreads(this, sleeper);
-            agent = new NodeAgent(this, new NodeReplica(context, this), context.threadName(),
+            member = new NodeReplica(context, this);
+            agent = new NodeAgent(this, member, context.threadName(),
                 layout.isWaiting() || context.useAgentInvoker(), helpers::rouse);
             aeron.awaitListening();
             if (isHolding)
@@ -425,7 +428,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
             sleeper::close,
             () -> CloseHelper.close(errors, null == shared ? security : null),
             commands::free,
-            () -> CloseHelper.close(errors, null == agent ? null : agent.member.replica::free),
+            () -> CloseHelper.close(errors, null == member ? null : member.replica::free),
             keepAlive::release};
     }
 
@@ -517,6 +520,15 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
     Thread runner()
     {
         return null == invokedCycle ? agentThread : invokedCycle.runner();
+    }
+
+    /** Any thread: the program submits a command. */
+    void onSubmit()
+    {
+        if (Thread.currentThread() == runner())
+        {
+            member.replica.onSubmitByCallback();
+        }
     }
 
     @Override

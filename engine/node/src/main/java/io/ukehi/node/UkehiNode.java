@@ -132,6 +132,7 @@ public final class UkehiNode implements AutoCloseable
      */
     public CompletableFuture<CommandResult> submit(final DirectBuffer buffer, final int offset, final int length)
     {
+        parts.onSubmit();
         return handedOver(parts.commands.submit(buffer, offset, length));
     }
 

@@ -6,6 +6,7 @@ import io.ukehi.codecs.entry.CommandEntryDecoder;
 import io.ukehi.fencing.FencingTokenState;
 import io.ukehi.internal.archive.ArchiveLink;
 import io.ukehi.internal.assertion.Invariant;
+import io.ukehi.internal.assertion.SuspectedMistake;
 import io.ukehi.internal.checks.Checks;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.consensus.RaftConfig;
@@ -78,6 +79,7 @@ public final class Replica
     private boolean areReadersWaiting;
     private boolean isRecovering = true;
     private boolean isStarted;
+    private boolean hasReportedSubmit;
 
     /**
      * @param config       the settings of Raft. The log is replayed up to their initial commit index.
@@ -268,6 +270,20 @@ public final class Replica
                 length);
         }
         return index;
+    }
+
+    /**
+     * The embedding program submits a command on this replica's thread. If the state machine does that during the
+     * replay, the command waits for the first leader and is applied once more after each start.
+     */
+    public void onSubmitByCallback()
+    {
+        if (isRecovering && applier.isChangingState() && !hasReportedSubmit)
+        {
+            hasReportedSubmit = true;
+            applier.report(new SuspectedMistake("the state machine submits a command while the node replays its " +
+                "log, so each start applies that command again. Do the work in the same call, or set a timer"));
+        }
     }
 
     /** Takes clients' requests about their sessions. */

@@ -167,6 +167,12 @@ public final class CommandApplier
         }
     }
 
+    /** Whether the state machine is in a callback that every member makes, and that each replay makes again. */
+    public boolean isChangingState()
+    {
+        return state.services.isOpen();
+    }
+
     /** Checks some commands and queries of the state machine. */
     public SpotChecks spotChecks()
     {
@@ -520,9 +526,11 @@ public final class CommandApplier
         {
             if (started)
             {
+                // This allocates, so it comes first: a stop that a full heap has ended is repeated.
+                final Runnable onStop = state.stateMachine::onStop;
                 started = false;
                 keys.clear();
-                state.run("onStop", state.stateMachine::onStop);
+                state.run("onStop", onStop);
             }
         }
         finally
