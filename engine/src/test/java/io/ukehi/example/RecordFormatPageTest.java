@@ -39,7 +39,7 @@ class RecordFormatPageTest
     @Test
     void shouldShowTheDescriptionOfTheSample(@TempDir final Path directory) throws IOException
     {
-        final String shown = Manual.page("typed.md").split("```text\n")[1].split("```")[0];
+        final String shown = Manual.page("typed.md").split("```text\n(?=version)")[1].split("```")[0];
         final Path file = directory.resolve("wallet.schema");
         assertThrows(AssertionError.class, () ->
         {

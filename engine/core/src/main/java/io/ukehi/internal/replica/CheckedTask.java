@@ -4,6 +4,7 @@ import io.ukehi.internal.checksum.XxHash64;
 import io.ukehi.log.StorageException;
 import io.ukehi.statemachine.SnapshotTask;
 import io.ukehi.statemachine.SnapshotWriter;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.LongArrayList;
 import org.agrona.collections.LongHashSet;
@@ -33,6 +34,8 @@ public final class CheckedTask
     private static final String AFTER_FALSE = "SnapshotWriter.write returned false, but the task ";
     private static final String RULE =
         "After false, return false from doWork, and write the same record first in the next call";
+    private static final String TWO_THREADS =
+        "its SnapshotWriter was used by two threads at once. Write one record after the other";
 
     /** A task that drops refused records drops some of the first ones, so further ones need no memory. */
     private static final int MAX_NOTED = 1024;
@@ -51,9 +54,12 @@ public final class CheckedTask
     /** The accepted records of the last call that had any; perhaps only the first of them. */
     private final LongArrayList accepted = new LongArrayList();
 
-    /** Null before the first call and after the last one. Changes only under the lock, as does the next field. */
+    /** Null before the first call and after the last one. */
     private Thread caller;
-    private boolean isInCall;
+    /** Its store shows the other fields to a thread that writes for the task. */
+    private volatile boolean isInCall;
+    /** Whether a write is in progress, once the task is known to have other threads. */
+    private final AtomicBoolean isWriting = new AtomicBoolean();
     private volatile boolean hasOtherThreads;
     /** The number of calls in which the target has accepted a record. */
     private long writingCallCount;
@@ -140,19 +146,24 @@ public final class CheckedTask
         }
     }
 
-    private synchronized void beginCall(final boolean isWithoutRoom)
+    private void beginCall(final boolean isWithoutRoom)
     {
         caller = Thread.currentThread();
-        isInCall = true;
         isFull = isWithoutRoom;
         hasCallWritten = false;
         repeatCount = 0;
+        isInCall = true;
     }
 
-    private synchronized void endCall(final Thread remainingCaller)
+    private void endCall(final Thread remainingCaller)
     {
         caller = remainingCaller;
         isInCall = false;
+        // A write that another thread has begun must not reach the target later. It only copies bytes.
+        while (isWriting.get())
+        {
+            Thread.onSpinWait();
+        }
     }
 
     /** Whether the snapshot must be discarded, because the task has given up or has made a {@link #mistake()}. */
@@ -193,15 +204,24 @@ public final class CheckedTask
             "). Remove the cause, and let such exceptions pass");
     }
 
-    /** Two threads would overwrite each other's records. A task with one thread does not pay for the lock. */
+    /** Two threads would overwrite each other's records. A task with one thread needs no atomic instruction. */
     private boolean write(final DirectBuffer buffer, final int offset, final int length)
     {
         if (hasOtherThreads || Thread.currentThread() != caller)
         {
             hasOtherThreads = true;
-            synchronized (this)
+            if (!isWriting.compareAndSet(false, true))
+            {
+                fail(TWO_THREADS);
+                throw new IllegalStateException(TWO_THREADS);
+            }
+            try
             {
                 return writeAlone(buffer, offset, length);
+            }
+            finally
+            {
+                isWriting.set(false);
             }
         }
         try
@@ -212,14 +232,14 @@ public final class CheckedTask
         {
             if (hasOtherThreads)
             {
-                fail("its SnapshotWriter was used by two threads at once. Write one record after the other");
+                fail(TWO_THREADS);
             }
         }
     }
 
     private boolean writeAlone(final DirectBuffer buffer, final int offset, final int length)
     {
-        if (!isInCall && Thread.currentThread() != caller)
+        if (Thread.currentThread() != caller && !isInCall)
         {
             fail("its SnapshotWriter was used on another thread while doWork was not running, or after the task's " +
                 "end. Write only within doWork");
