@@ -21,15 +21,10 @@ class KvChangesTest implements Services
 {
     private static final long LEASE_NS = 1_000;
 
-    private final KvHarness kv = new KvHarness();
+    private final KvHarness kv = new KvHarness(this);
     private final List<String> published = new ArrayList<>();
     /** The store as a client sees it that has received all changes. */
     private final TreeMap<String, String> seen = new TreeMap<>();
-
-    KvChangesTest()
-    {
-        kv.store.onStart(this);
-    }
 
     @Override
     public long publish(final long topic, final DirectBuffer buffer, final int offset, final int length)

@@ -34,6 +34,13 @@ final class KvHarness implements CommandHeader, Reply, Services
         store.onStart(this);
     }
 
+    /** Starts the store with the services of a test, because a store starts only once. */
+    KvHarness(final Services services)
+    {
+        store = new KvStateMachine(KvStateMachine.UNBOUNDED);
+        store.onStart(services);
+    }
+
     KvHarness()
     {
         this(KvStateMachine.UNBOUNDED);
