@@ -5,6 +5,8 @@
 needs curl
 earlier_release "$last_release"
 export UKEHI_CLIENT_ENDPOINTS=$(clients 1 2 3)
+# An embedded node has no HTTP endpoint by default.
+export UKEHI_HTTP_ENDPOINT=localhost
 export UKEHI_HTTP_TOKEN=$(head -c 16 /dev/urandom | od -An -tx1 | tr -d ' \n')
 # The members keep no log below a snapshot, so one that was away needs a transfer.
 export UKEHI_SEGMENT_LENGTH=2m UKEHI_SNAPSHOT_TAIL_ENTRIES=0 UKEHI_SNAPSHOT_LAG_ENTRIES=0 UKEHI_SNAPSHOT_RETENTION=1
