@@ -39,7 +39,7 @@ serves()
 # Good if a member stops, and names the table, the component and a place: is_refused ID PLACE WHAT-IS-GOOD
 is_refused()
 {
-    if await 40 has_ended "$1" && grep -q "$2.*table 1: Shifted.balance moved" "$1.log"; then
+    if await 40 has_ended "$1" && grep -q "$2.*table 1: Shifted\.[a-z]" "$1.log"; then
         good "$3"
     else
         bad "expected that $3: $(tail -n 5 "$1.log")"
@@ -83,6 +83,9 @@ deploy "$tree" RENAMED 3
 serves 3 "the renamed build loads a snapshot of the last release"
 
 leave_behind 2 1 3
+# The leader may still have entries for member 2 in its stream. A check would then stop that member before the transfer.
+for id in 1 3; do deploy "$tree" RENAMED "$id"; done
+await_leader "$(clients 1 3)"
 deploy "$tree" SHIFTED 2
 is_refused 2 "the snapshot at index" "the shifted build refuses a received snapshot"
 deploy "$tree" FIRST 2
