@@ -29,7 +29,7 @@ final class OpenSnapshot implements CheckedTask.Target
     {
         final SnapshotTask ofMachine = machine.onTakeSnapshot();
         this.machine = machine;
-        this.task = null == ofMachine ? null : new CheckedTask(ofMachine, this);
+        this.task = null == ofMachine ? null : new CheckedTask(ofMachine, this, true);
         this.isEnded = null == task;
     }
 

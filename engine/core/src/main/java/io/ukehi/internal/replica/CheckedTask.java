@@ -19,8 +19,9 @@ import org.agrona.collections.LongHashSet;
  * refused one later. A record that the target has begun must come first, though. A task may also write a record that
  * is too long {@linkplain SplitRecord in pieces}, and may let other threads write during its calls.
  * <p>
- * Records are recognized by their hashes. A task that follows the manual pays for them only in the first call that
- * writes, and then for the first and the refused record of each call.
+ * Records are recognized by their hashes. A task that follows the manual pays for them only until it has gone on after
+ * its first refusal, and then for the first and the refused record of each call. If a task departs from the manual
+ * later than that, its snapshot fails, and {@link #needsEachHash()} asks for a second attempt with all hashes.
  */
 public final class CheckedTask
 {
@@ -39,6 +40,8 @@ public final class CheckedTask
 
     /** A task that drops refused records drops some of the first ones, so further ones need no memory. */
     private static final int MAX_NOTED = 1024;
+    /** A repeated group of records begins among the latest ones, so earlier ones need no memory. */
+    private static final int MAX_EARLIER = 64 * 1024;
     /** A task that offers one record so often in one call waits for room, which only its return can make. */
     private static final int MAX_REPEATS = 1000;
     /** A long record is refused in hundreds of cycles. All of it is compared only in the last one. */
@@ -46,6 +49,7 @@ public final class CheckedTask
 
     private final SnapshotTask task;
     private final Target target;
+    private final boolean hashesEachRecord;
     private final SnapshotWriter writer = this::write;
     /** The refused records that the task has not written yet. */
     private final LongHashSet owed = new LongHashSet();
@@ -53,6 +57,8 @@ public final class CheckedTask
     private final LongHashSet late = new LongHashSet();
     /** The accepted records of the last call that had any; perhaps only the first of them. */
     private final LongArrayList accepted = new LongArrayList();
+    /** The records that were accepted before a refused one, while the task writes others in its place. */
+    private final LongHashSet earlier = new LongHashSet();
 
     /** Null before the first call and after the last one. */
     private Thread caller;
@@ -61,13 +67,15 @@ public final class CheckedTask
     /** Whether a write is in progress, once the task is known to have other threads. */
     private final AtomicBoolean isWriting = new AtomicBoolean();
     private volatile boolean hasOtherThreads;
-    /** The number of calls in which the target has accepted a record. */
-    private long writingCallCount;
+    /** Whether the target has accepted a record, and then refused one, and then accepted another. */
+    private boolean hasGoneOn;
     private boolean hasCallWritten;
     private boolean isAcceptedComplete = true;
-    private boolean mayHaveRepeated;
+    private boolean needsEachHash;
     /** The record that was too long, until all its pieces are written; otherwise null. */
     private SplitRecord split;
+    /** The hash of the last such record whose pieces are all written. A task may still offer it in each call. */
+    private long writtenSplitHash;
     /** Whether the target has refused a record in this cycle. */
     private boolean isFull;
     /** Whether the target has accepted no record since that refusal. */
@@ -84,8 +92,9 @@ public final class CheckedTask
     /** Volatile, because a write on another thread is a mistake too. */
     private volatile String mistake;
 
-    public CheckedTask(final SnapshotTask task, final Target target)
+    public CheckedTask(final SnapshotTask task, final Target target, final boolean hashesEachRecord)
     {
+        this.hashesEachRecord = hashesEachRecord;
         this.task = task;
         this.target = target;
     }
@@ -179,11 +188,10 @@ public final class CheckedTask
             null : "the state machine's snapshot task " + task.getClass().getName() + " has a mistake: " + mistake;
     }
 
-    /** What the task may have done wrong, although no check has shown it; null if there is no such doubt. */
-    public String doubt()
+    /** Whether the snapshot has failed only because the hashes of some records were not kept. */
+    boolean needsEachHash()
     {
-        return !mayHaveRepeated ? null : AFTER_FALSE + task.getClass().getName() + " began its next call with " +
-            "another record. If it had written that one before, the snapshot has it twice. " + RULE;
+        return needsEachHash;
     }
 
     private void checkNothingCaught()
@@ -258,6 +266,7 @@ public final class CheckedTask
             final boolean isWritten = isFull ? refuseAgain(buffer, offset, length) : offer(buffer, offset, length);
             if (isWritten && null != split && split.isCompletedBy(buffer, offset, length))
             {
+                writtenSplitHash = split.hash();
                 split = null;
             }
             return isWritten;
@@ -279,13 +288,25 @@ public final class CheckedTask
         {
             // The record counts as lost, also if there is no memory for its copy, unless its pieces can be followed.
             thrown = ex;
-            if (SplitRecord.canFollow(buffer, offset, length))
+            if (SplitRecord.canFollow(buffer, offset, length) && follows(buffer, offset, length, ex))
             {
-                split = null == split ? new SplitRecord(buffer, offset, length, ex) : split;
-                thrown = split.isSameAs(buffer, offset, length) ? null : ex;
+                thrown = null;
             }
             throw ex;
         }
+    }
+
+    private boolean follows(final DirectBuffer buffer, final int offset, final int length, final Throwable refusal)
+    {
+        if (null != split)
+        {
+            return split.isSameAs(buffer, offset, length);
+        }
+        if (0 == writtenSplitHash || writtenSplitHash != hash(buffer, offset, length))
+        {
+            split = new SplitRecord(buffer, offset, length, refusal);
+        }
+        return true;
     }
 
     private boolean refuseAgain(final DirectBuffer buffer, final int offset, final int length)
@@ -310,7 +331,7 @@ public final class CheckedTask
         {
             return resume(buffer, offset, length);
         }
-        if (isAfterRefusal)
+        if (isAfterRefusal || !earlier.isEmpty())
         {
             checkNoRepetition(hash(buffer, offset, length));
         }
@@ -326,7 +347,7 @@ public final class CheckedTask
             }
             return false;
         }
-        if (!hasCallWritten || 1 == writingCallCount || isAfterRefusal || isReordered || !owed.isEmpty())
+        if (!hasCallWritten || !hasGoneOn || hashesEachRecord || isAfterRefusal || isReordered || !owed.isEmpty())
         {
             onWritten(hash(buffer, offset, length));
         }
@@ -337,18 +358,28 @@ public final class CheckedTask
         return true;
     }
 
-    /** A task that moves on only after several records begins its next call with one that the target has already. */
-    private void checkNoRepetition(final long firstHash)
+    /** A task that moves on only after several records writes some of them again before the refused one. */
+    private void checkNoRepetition(final long hash)
     {
-        if (firstHash != refusedHash)
+        if (isAfterRefusal && hash != refusedHash)
         {
             isReordered = true;
-            mayHaveRepeated |= !isAcceptedComplete;
-            if (accepted.containsLong(firstHash))
+            if (earlier.size() > MAX_EARLIER)
             {
-                fail(AFTER_FALSE + "has written an accepted record again in its next call, or an equal one in place " +
-                    "of the refused one. Move on after each accepted record, not after a group of them. " + RULE);
+                earlier.clear();
             }
+            earlier.addAll(accepted);
+        }
+        if (earlier.contains(hash) && !owed.contains(hash))
+        {
+            fail(AFTER_FALSE + "has written an accepted record again in its next call, or an equal one in place " +
+                "of the refused one. Move on after each accepted record, not after a group of them. " + RULE);
+        }
+        else if (isAfterRefusal && hash != refusedHash && !isAcceptedComplete)
+        {
+            needsEachHash = true;
+            fail(AFTER_FALSE + "began its next call with another record, which it may have written before. The node " +
+                "compares all records of its next snapshot. " + RULE);
         }
     }
 
@@ -375,10 +406,10 @@ public final class CheckedTask
 
     private void onWritten(final long hash)
     {
+        hasGoneOn |= isAfterRefusal && !accepted.isEmpty();
         if (!hasCallWritten)
         {
             hasCallWritten = true;
-            writingCallCount++;
             accepted.clear();
             isAcceptedComplete = true;
         }
@@ -392,6 +423,10 @@ public final class CheckedTask
         if (owed.remove(hash) && isReordered && late.size() < MAX_NOTED)
         {
             late.add(hash);
+        }
+        if (owed.isEmpty())
+        {
+            earlier.clear();
         }
     }
 

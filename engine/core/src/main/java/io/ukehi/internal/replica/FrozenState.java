@@ -1,6 +1,5 @@
 package io.ukehi.internal.replica;
 
-import io.ukehi.internal.assertion.SuspectedMistake;
 import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.internal.statemachine.CommandApplier;
 import io.ukehi.log.StorageException;
@@ -54,7 +53,7 @@ final class FrozenState
     {
         this.applier = applier;
         this.writer = writer;
-        this.task = new CheckedTask(task, writer);
+        this.task = new CheckedTask(task, writer, applier.spotChecks().hashesEachRecord);
         this.manifest = manifest;
         this.machineDigest = manifest.stateDigest() - applier.engineDigest();
         this.sessions = sessions;
@@ -140,11 +139,7 @@ final class FrozenState
             applier.report(new IllegalStateException("the node has discarded the snapshot at index " +
                 manifest.index() + ", and keeps its log, because " + task.mistake()));
         }
-        else if (isDone && null != task.doubt())
-        {
-            applier.report(new SuspectedMistake(
-                "the snapshot at index " + manifest.index() + " may be wrong: " + task.doubt()));
-        }
+        applier.spotChecks().hashesEachRecord |= task.needsEachHash();
         return isDone && !task.hasFailed();
     }
 

@@ -1,7 +1,9 @@
 package io.ukehi.internal.replica;
 
+import io.ukehi.internal.checksum.XxHash64;
 import java.util.Arrays;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * A record that was too long for a snapshot, and whose task may catch the exception and write it in pieces. Nothing is
@@ -39,6 +41,11 @@ final class SplitRecord
     boolean isSameAs(final DirectBuffer buffer, final int offset, final int length)
     {
         return length == bytes.length && matches(0, buffer, offset, length);
+    }
+
+    long hash()
+    {
+        return XxHash64.hash(new UnsafeBuffer(bytes), 0, bytes.length, 0);
     }
 
     /** Takes note of a record that was written. Returns whether it was the last piece. */

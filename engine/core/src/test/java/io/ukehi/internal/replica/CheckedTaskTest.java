@@ -37,7 +37,7 @@ class CheckedTaskTest implements CheckedTask.Target
     private Runnable inWrite = () -> {};
     private int room;
     private int callCount;
-    private String doubt;
+    private boolean hashesEachRecord;
 
     @Override
     public boolean write(final DirectBuffer buffer, final int offset, final int length)
@@ -66,14 +66,14 @@ class CheckedTaskTest implements CheckedTask.Target
     /** Returns the task's mistake. */
     private String run(final SnapshotTask task)
     {
-        final CheckedTask checked = new CheckedTask(task, this);
+        final CheckedTask checked = new CheckedTask(task, this, hashesEachRecord);
         do
         {
             room = ROOM;
         }
         while (!checked.doWork() && !checked.hasFailed());
         checked.close();
-        doubt = checked.doubt();
+        hashesEachRecord = checked.needsEachHash();
         return checked.mistake();
     }
 
@@ -105,7 +105,6 @@ class CheckedTaskTest implements CheckedTask.Target
     {
         final List<Long> all = List.copyOf(rows);
         assertNull(run(passingOver(true)));
-        assertNull(doubt);
         assertEquals(all, written.stream().sorted().toList());
     }
 
@@ -119,11 +118,19 @@ class CheckedTaskTest implements CheckedTask.Target
     }
 
     @Test
+    void shouldFailWhenLaterEqualRecordsWouldHideADroppedOne()
+    {
+        rows.clear();
+        rows.addAll(List.of(0L, 1L, 2L, 3L, 4L, 5L, 6L, 7L, 8L, 7L, 7L));
+        assertNames("offered other bytes", run(passingOver(false)));
+    }
+
+    @Test
     void shouldFailWhenEqualRecordsWouldHideTheDroppedOnes()
     {
         rows.clear();
         LongStream.range(0, 100).forEach(place -> rows.add(place % (ROOM + 2)));
-        assertTrue(run(passingOver(false)).contains("offered other bytes"));
+        assertNames("an equal one in place of the refused one", run(passingOver(false)));
     }
 
     @Test
@@ -174,6 +181,7 @@ class CheckedTaskTest implements CheckedTask.Target
     @Test
     void shouldFailWhenATaskRepeatsAcceptedRecordsOnlyInLaterCalls()
     {
+        hashesEachRecord = true;
         final SnapshotTask task = inPages(2);
         assertNames("written an accepted record again", run(writer ->
         {
@@ -182,17 +190,66 @@ class CheckedTaskTest implements CheckedTask.Target
         }));
     }
 
-    @Test
-    void shouldNameADoubtWhenTheOnlyRepeatedRecordWasNotHashed()
+    /** Only the fourth call has room for an odd number of records. */
+    private String runWithOneOddCall(final SnapshotTask task)
     {
-        final SnapshotTask task = inPages(2);
-        assertNull(run(writer ->
+        rows.clear();
+        LongStream.range(0, 100).forEach(rows::add);
+        callCount = 0;
+        return run(writer ->
         {
             room = 4 == ++callCount ? ROOM : 6;
             return task.doWork(writer);
+        });
+    }
+
+    @Test
+    void shouldFailAtBothAttemptsWhenTheOnlyRepeatedRecordWasNotHashedAtFirst()
+    {
+        assertNames("may have written before", runWithOneOddCall(inPages(2)));
+        assertNames("written an accepted record again", runWithOneOddCall(inPages(2)));
+    }
+
+    @Test
+    void shouldAcceptTheSecondAttemptWhenATaskPutsOnlyALaterRefusedRecordLast()
+    {
+        final SnapshotTask task = writer -> (4 == callCount ? passingOver(true) : inPages(1)).doWork(writer);
+        assertNames("may have written before", runWithOneOddCall(task));
+        assertNull(runWithOneOddCall(task));
+    }
+
+    @Test
+    void shouldFailWhenATaskRepeatsAcceptedRecordsAfterANewHeader()
+    {
+        final SnapshotTask task = inPages(4);
+        assertNames("written an accepted record again",
+            run(writer -> offer(writer, 1000 + ++callCount) && task.doWork(writer)));
+    }
+
+    @Test
+    void shouldAcceptATaskWhenItBeginsEachCallWithANewHeader()
+    {
+        final SnapshotTask task = inPages(1);
+        assertNull(run(writer -> offer(writer, 1000 + ++callCount) && task.doWork(writer)));
+        assertEquals(100 + callCount, written.size());
+    }
+
+    @Test
+    void shouldAcceptATaskWhenItOffersALongRecordAgainAfterItsLastPiece()
+    {
+        final int pieceLength = 3 << 20;
+        final UnsafeBuffer whole = new UnsafeBuffer(new byte[2 * pieceLength]);
+        assertNull(run(writer ->
+        {
+            assertThrows(IllegalArgumentException.class, () -> writer.write(whole, 0, whole.capacity()));
+            if (1 == ++callCount)
+            {
+                assertTrue(writer.write(whole, 0, pieceLength) && writer.write(whole, pieceLength, pieceLength));
+                room = 0;
+            }
+            return offer(writer, 1);
         }));
-        assertEquals(101, written.size());
-        assertNames("the snapshot has it twice", doubt);
+        assertEquals(2, callCount);
     }
 
     @Test
