@@ -50,6 +50,10 @@ final class Accounts<C, K, V> extends TypedMachine<C, Long, Long>
     {
     }
 
+    record ShorterOpen(int number)
+    {
+    }
+
     record SwappedOpen(int branch, int number)
     {
     }
@@ -218,6 +222,12 @@ final class Accounts<C, K, V> extends TypedMachine<C, Long, Long>
     static <V> Accounts<Open, Id, V> withRow(final V newRow, final Function<V, Long> balanceOf)
     {
         return new Accounts<>(Open.class, Open::number, Id.class, Accounts::id, newRow, balanceOf, Long.class);
+    }
+
+    /** A build that reads the rows of {@link Allowed#FIRST}, but cannot decode its commands. */
+    static Accounts<?, ?, ?> withShorterCommand()
+    {
+        return first(ShorterOpen.class, ShorterOpen::number, Id.class, Accounts::id, Long.class);
     }
 
     private static <C, K> Accounts<C, K, Account> first(

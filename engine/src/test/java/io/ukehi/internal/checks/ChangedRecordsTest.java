@@ -150,6 +150,41 @@ class ChangedRecordsTest extends ThreeMembers
     }
 
     @Test
+    void shouldRefuseAMisreadingBuildWhenOnlyALaterDifferenceIsAccepted()
+    {
+        beginWithAnAccount();
+        takeSnapshots();
+        three.accept = (three.replica.snapshotIndex() + 1) + "-" + (three.replica.snapshotIndex() + 9);
+        assertRefused(three, Forbidden.SWAPPED.build.get(), Forbidden.SWAPPED);
+    }
+
+    @Test
+    void shouldRefuseABuildThatCannotDecodeALoggedCommandWhenChecksAreOff()
+    {
+        all.forEach(member -> member.intervalNs = 0);
+        beginWithAnAccount();
+        three.start(Accounts.withShorterCommand());
+        run(1500);
+        three.assertStopped("The command of entry", "ShorterOpen.branch was removed", "start the earlier build");
+        assertReads(three, Allowed.FIRST);
+
+        takeSnapshots();
+        final Accounts<?, ?, ?> shorter = Accounts.withShorterCommand();
+        three.start(shorter);
+        run(1500);
+        assertNull(three.failure, "the snapshot has replaced the command");
+        assertEquals(500, shorter.balance(ACCOUNT));
+    }
+
+    @Test
+    void shouldStartWhenAClientHasSentAMalformedCommand()
+    {
+        beginWithAnAccount();
+        send("no command");
+        assertReads(three, Allowed.RENAMED);
+    }
+
+    @Test
     void shouldReplaceASnapshotWithoutADescriptionOnlyWhenTheDiskHasRoom()
     {
         begin(() -> new Wrapper(Allowed.FIRST.build.get()));

@@ -126,7 +126,7 @@ abstract class ThreeMembers
             final CheckPolicy policy =
                 new CheckPolicy(intervalNs, EntryRange.parse(accept), SkippedCall.parse(skip), () -> workNs);
             replica = new Replica(config, log, directory.hardState(), directory.doubt(), store, snapshots,
-                new PeerPublisher(0, 0, id, this), machine, new ReplicaLimits(64).with(policy), this)
+                new PeerPublisher(0, 0, id, this), machine, new ReplicaLimits(256).with(policy), this)
                 .cluster(directory.cluster(), ClusterListener.NOBODY);
             adapter = new PeerAdapter(0, 0, id, IDS, replica.raft(), new DropCounters())
                 .introductions(replica.raft()::onIntroduction);

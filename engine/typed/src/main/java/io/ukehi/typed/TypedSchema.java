@@ -116,6 +116,18 @@ final class TypedSchema implements StateSchema
         return found;
     }
 
+    @Override
+    public List<String> commandChangesOf(final String text)
+    {
+        return Comparison.conflicts(Description.parse(text), ofBuild, TypedMachine.COMMANDS);
+    }
+
+    @Override
+    public long firstUnreadIndex()
+    {
+        return machine.firstUnreadIndex;
+    }
+
     private void addChanges(final Description stored, final String root, final List<String> found)
     {
         for (final String change : Comparison.misreadings(stored, ofBuild, root))

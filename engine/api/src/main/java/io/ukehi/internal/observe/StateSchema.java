@@ -28,4 +28,10 @@ public interface StateSchema
      * @throws IllegalArgumentException if the text is no description that this release knows.
      */
     List<String> misreadingsOf(String stored);
+
+    /** Lists the changes that may make a command of the described build unreadable. The description must be valid. */
+    List<String> commandChangesOf(String stored);
+
+    /** The index of the first command that this build could not decode; {@link Long#MAX_VALUE} if there is none. */
+    long firstUnreadIndex();
 }

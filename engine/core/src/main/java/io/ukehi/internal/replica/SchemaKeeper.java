@@ -34,6 +34,8 @@ final class SchemaKeeper
     private boolean isKept;
     /** The index of a snapshot that lacks the right description, 0 for a state without a snapshot, or NONE. */
     private long outdatedIndex = NONE;
+    /** The build that the file describes has logged the entries up to this index; 0 once they need no check. */
+    private long loggedIndex;
 
     SchemaKeeper(final CommandApplier applier, final Checks checks, final CatchUp catchUp, final SchemaFile file)
     {
@@ -44,8 +46,9 @@ final class SchemaKeeper
     }
 
     /** The state machine has started, and is about to load the snapshot at an index, or none if that is 0. */
-    void start(final long snapshotIndex)
+    void start(final long snapshotIndex, final long lastIndex)
     {
+        loggedIndex = lastIndex;
         if (applier.schema().exists())
         {
             ofFile = file.read();
@@ -75,6 +78,16 @@ final class SchemaKeeper
         description = null;
     }
 
+    /** Stops a build that refuses commands which the earlier build has applied. No digest needs to show that. */
+    void checkCommands()
+    {
+        if (applier.schema().hasUnreadCommand(loggedIndex))
+        {
+            applier.schema().checkUnreadCommand(ofFile, FILE, loggedIndex);
+            loggedIndex = 0;
+        }
+    }
+
     /** Replaces the file when the description has changed, and a check has confirmed the state since. */
     void doWork()
     {
@@ -82,6 +95,7 @@ final class SchemaKeeper
         {
             return;
         }
+        checkCommands();
         final String present = applier.schema().describe();
         if (present != description)
         {

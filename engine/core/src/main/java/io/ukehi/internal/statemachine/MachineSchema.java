@@ -10,7 +10,8 @@ public final class MachineSchema
     private final AppliedState state;
     /** Null if the machine has none. */
     private StateSchema schema;
-    private long acceptedIndex = -1;
+    private long acceptedFrom;
+    private long acceptedTo = -1;
 
     MachineSchema(final AppliedState state)
     {
@@ -18,12 +19,19 @@ public final class MachineSchema
     }
 
     /**
-     * Lets this build overrule the descriptions of a state whose snapshot is at most at an index. A description can be
-     * wrong, because a check confirms only bytes, and no check can tell what the records of an earlier release meant.
+     * Lets this build overrule the descriptions of a state whose snapshot lies within a range of indexes. A description
+     * can be wrong, because a check confirms only bytes, and no check can tell what the records of an earlier release
+     * meant. The range of an accepted difference begins after the snapshot, and so overrules nothing.
      */
-    public void acceptTo(final long index)
+    public void accept(final long fromIndex, final long toIndex)
     {
-        acceptedIndex = index;
+        acceptedFrom = fromIndex;
+        acceptedTo = toIndex;
+    }
+
+    private boolean isAccepted(final long index)
+    {
+        return acceptedFrom <= index && index <= acceptedTo;
     }
 
     /** Starts the state machine, which offers its schema meanwhile. */
@@ -87,12 +95,45 @@ public final class MachineSchema
         {
             return true;
         }
-        if (snapshotIndex > acceptedIndex)
+        if (!isAccepted(snapshotIndex))
         {
-            throw new MisreadStateException(source, misreadings, snapshotIndex);
+            throw new MisreadStateException(source, misreadings, snapshotIndex, snapshotIndex);
         }
         state.services.report(new IllegalStateException(MisreadStateException.describe(source, misreadings) +
             ". The member goes on, because ukehi.check.accept is set. Remove that after its next snapshot"));
         return false;
+    }
+
+    /** Whether this build could not decode a command up to an index. */
+    public boolean hasUnreadCommand(final long toIndex)
+    {
+        return null != schema && schema.firstUnreadIndex() <= toIndex;
+    }
+
+    /**
+     * Stops a build that could not decode a command up to an index, if the described build had other commands.
+     * Otherwise a client has sent malformed bytes, which each build refuses.
+     *
+     * @throws MisreadStateException unless the operator has accepted that the command is lost.
+     */
+    public void checkUnreadCommand(final String stored, final String source, final long toIndex)
+    {
+        final long index = schema.firstUnreadIndex();
+        final List<String> changes;
+        try
+        {
+            changes = stored.isEmpty() || isAccepted(index) ? List.of() : schema.commandChangesOf(stored);
+        }
+        catch (final IllegalArgumentException ignore)
+        {
+            // The method check has reported that a later release wrote the description.
+            return;
+        }
+        if (!changes.isEmpty())
+        {
+            throw new MisreadStateException(source,
+                List.of("The command of entry " + index + " is unreadable: " + String.join(". ", changes)),
+                index, toIndex);
+        }
     }
 }
