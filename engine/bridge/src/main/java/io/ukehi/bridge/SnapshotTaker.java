@@ -224,7 +224,8 @@ final class SnapshotTaker implements DelegatedTask
         }
     }
 
-    private long progress()
+    @Override
+    public long progress()
     {
         return null == pipe ? 0 : pipe.image.position();
     }

@@ -3,6 +3,7 @@ package io.ukehi.internal.replica;
 import io.ukehi.internal.statemachine.DelegatedTask;
 import io.ukehi.statemachine.SnapshotTask;
 import java.util.concurrent.TimeUnit;
+import org.agrona.ErrorHandler;
 
 /**
  * Reports a snapshot task that neither writes nor ends. The duty cycle keeps running then, so no other watch notices
@@ -16,14 +17,15 @@ final class SnapshotStall
     private static final long MAX_STEP_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final SnapshotTask task;
-    private final ReplicaListener listener;
+    private final ErrorHandler reports;
     private long callNs;
     private long stillNs;
+    private long progress;
 
-    SnapshotStall(final SnapshotTask task, final ReplicaListener listener, final long nowNs)
+    SnapshotStall(final SnapshotTask task, final ErrorHandler reports, final long nowNs)
     {
         this.task = task;
-        this.listener = listener;
+        this.reports = reports;
         callNs = nowNs;
     }
 
@@ -31,11 +33,13 @@ final class SnapshotStall
     void onCall(final boolean isInVain, final boolean areCommandsWaiting, final long nowNs)
     {
         final long beforeNs = stillNs;
-        stillNs = isInVain ? stillNs + Math.min(nowNs - callNs, MAX_STEP_NS) : 0;
+        final long progressBefore = progress;
+        progress = task instanceof final DelegatedTask delegated ? delegated.progress() : 0;
+        stillNs = isInVain && progress == progressBefore ? stillNs + Math.min(nowNs - callNs, MAX_STEP_NS) : 0;
         callNs = nowNs;
         if (beforeNs < LIMIT_NS && stillNs >= LIMIT_NS)
         {
-            listener.onReported(new IllegalStateException("the snapshot task " + task.getClass().getName() +
+            reports.onError(new IllegalStateException("the snapshot task " + task.getClass().getName() +
                 " has written nothing for " + LIMIT_SECONDS + " s, and has not ended" +
                 (task instanceof final DelegatedTask delegated ? " (" + delegated.place() + "). " : ". ") +
                 (areCommandsWaiting ? "Commands wait" : "The log grows") + " until its doWork returns true. If it " +

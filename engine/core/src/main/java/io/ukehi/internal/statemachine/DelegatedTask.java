@@ -7,4 +7,7 @@ public interface DelegatedTask extends SnapshotTask
 {
     /** Says for an operator what the other thread is doing. */
     String place();
+
+    /** A number that changes while the other thread writes. */
+    long progress();
 }
