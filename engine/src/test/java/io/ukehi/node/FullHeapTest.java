@@ -28,6 +28,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -149,7 +150,8 @@ class FullHeapTest
 
     static final class Member implements StateMachine, NodeListener
     {
-        private final List<Object> heard = new CopyOnWriteArrayList<>();
+        /** It has room for all events, because a listener that lacks memory loses its event. */
+        private final List<Object> heard = Collections.synchronizedList(new ArrayList<>(100));
         private final AtomicInteger stopCount = new AtomicInteger();
         private final int httpPort = FreePorts.pick(1)[0];
         private final String members = NodeContext.membersOnFreePorts(1);
@@ -391,6 +393,38 @@ class FullHeapTest
             cluster.settings(context -> context.stateMachine(slow).applyLimit(1)).start().awaitLeader();
             Child.run(0, jvm("G1").program(Client.class, cluster.endpoints()));
         }
+    }
+
+    /** A part of a launch that fills the heap for good, while the launcher waits for it without an allocation. */
+    static final class Launch
+    {
+        public static void main(final String[] args)
+        {
+            Heap.exitAfter(() ->
+            {
+                final CompletableFuture<Void> future = SideTask.run("launch", Throwable::printStackTrace, Launch::fail);
+                assertTrue(Heap.leaveFullUntil(future::isCompletedExceptionally));
+            });
+        }
+
+        private static void fail()
+        {
+            final OutOfMemoryError error = new OutOfMemoryError();
+            do
+            {
+                LockSupport.parkNanos(10_000_000);
+            }
+            while (!Heap.isFull);
+            Heap.fill();
+            Heap.hasGrown = true;
+            throw error;
+        }
+    }
+
+    @Test
+    void shouldEndAPartOfALaunchWhenItHasFilledTheHeapForGood() throws Exception
+    {
+        Child.run(0, jvm("G1").program(Launch.class));
     }
 
     private static Jvm jvm(final String collector)

@@ -23,6 +23,11 @@ record CycleStack(List<StackTraceElement> frames, boolean isRunnable)
         "sun\\.nio\\.ch\\.\\w*FileDispatcherImpl\\.lock0");
     private static final String SNAPSHOTS = "io.ukehi.internal.replica.ReplicaSnapshots";
 
+    /** Initializes this class. If that happened first while the heap is full, the class would be unusable for ever. */
+    static void prepare()
+    {
+    }
+
     /** @param thread that runs the cycle; null if there is none. */
     static CycleStack of(final Thread thread)
     {

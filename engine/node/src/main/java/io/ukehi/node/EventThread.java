@@ -73,6 +73,7 @@ final class EventThread
     {
         if (Thread.State.NEW == thread.getState())
         {
+            CycleStack.prepare();
             thread.start();
         }
     }

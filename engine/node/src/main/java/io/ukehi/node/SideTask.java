@@ -12,8 +12,11 @@ import org.agrona.ErrorHandler;
  */
 final class SideTask<T>
 {
+    /** Only the future shows the end. */
+    private static final Runnable NO_MARK = () -> {};
+
     private final CompletableFuture<T> future = new CompletableFuture<>();
-    private final Runnable end = this::end;
+    private final Runnable[] steps = {this::end};
     private T result;
     private Throwable failure;
 
@@ -48,7 +51,7 @@ final class SideTask<T>
         {
             failure = thrown;
         }
-        guard.complete(end);
+        guard.finish(failure, NO_MARK, steps);
     }
 
     private void end()
