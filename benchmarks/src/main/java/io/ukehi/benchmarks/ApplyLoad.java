@@ -9,8 +9,6 @@ import io.ukehi.statemachine.StateMachine;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.util.function.IntToLongFunction;
-import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -35,7 +33,7 @@ public final class ApplyLoad implements IntToLongFunction, AutoCloseable
     private final SnapshotStore store =
         SnapshotStore.open(snapshotFiles, new SnapshotConfig(1, 0, SnapshotConfig.CHUNK_LENGTH_DEFAULT, 1));
     private final SoleReplica sole = new SoleReplica(1).likeAMember();
-    private final CRC32C snapshots = new CRC32C();
+    private final SnapshotChecksum snapshots = new SnapshotChecksum(SnapshotConfig.CHUNK_LENGTH_DEFAULT);
     private final long sessionId;
     private long sequence;
     private long snapshotIndex;
@@ -85,7 +83,7 @@ public final class ApplyLoad implements IntToLongFunction, AutoCloseable
             store.worker().doWork();
         }
         snapshotIndex = sole.replica().snapshotIndex();
-        checksumSnapshot();
+        snapshots.add(snapshotFiles, snapshotIndex);
         return ns;
     }
 
@@ -127,19 +125,11 @@ public final class ApplyLoad implements IntToLongFunction, AutoCloseable
         }
     }
 
-    /** The manifest is left out, because it has the members' entry, which names the release's peer protocol. */
-    private void checksumSnapshot()
-    {
-        Stream.of(snapshotFiles.list()).filter(name -> !name.endsWith(".manifest"))
-            .map(name -> snapshotFiles.open(name, null).buffer().byteBuffer())
-            .forEach(bytes -> snapshots.update(bytes.duplicate().clear()));
-    }
-
     @Override
     public String toString()
     {
         return String.format("digests %016x and %016x, replies %016x, snapshots %08x",
-            digests, sole.replica().stateDigest(), sole.replyHash(), snapshots.getValue());
+            digests, sole.replica().stateDigest(), sole.replyHash(), snapshots.value());
     }
 
     @Override
