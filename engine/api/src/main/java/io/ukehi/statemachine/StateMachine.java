@@ -160,8 +160,8 @@ public interface StateMachine
      * @param header the index, term, fencing token, cluster time and sender of the command. It is reused, and valid
      *               only during the call.
      * @param buffer the log's buffer, which contains the command. It is read-only, and valid only during the call. A
-     *               write would damage the log. The node looks for one in its first 256 commands and then in one of
-     *               about 4,000, and repairs and reports what it finds.
+     *               write would damage the log. The node checks up to 64 KiB of its first 256 commands, and then of
+     *               one in about 4,000. It repairs and reports what it finds.
      * @param offset the offset of the command in the buffer.
      * @param length the length of the command in bytes, 0 or more.
      * @param reply  the reply to the client. It is empty unless you fill it.

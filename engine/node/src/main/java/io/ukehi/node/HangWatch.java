@@ -119,7 +119,7 @@ final class HangWatch implements Agent
         }
         return new News(state, place, State.HANGING == state ?
             name + " " + WHAT + " (" + place + "), and is no longer live. A state machine and its " +
-            "listeners must not wait for locks or for other services: restart the member, and correct that" :
+            "listeners must not wait for locks or for other services: restart the member, and remove that wait" :
             name + " has been in one step of a snapshot or of its start for " +
             TimeUnit.NANOSECONDS.toSeconds(stillNs) + " s (" + place + "), and does nothing else meanwhile. " +
             "It still counts as live. If the step does not end, restart the member, and correct that code");

@@ -9,7 +9,6 @@ import io.ukehi.internal.assertion.SingleStart;
 final class TableAccess
 {
     final SingleStart starts = new SingleStart();
-    private boolean isStarted;
     private boolean isStopped;
     /** Null before the start, after the stop, and while the thread of the duty cycle is not known. */
     private Thread owner;
@@ -18,18 +17,17 @@ final class TableAccess
 
     boolean isStarted()
     {
-        return isStarted;
+        return starts.isStarted();
     }
 
     boolean isRunning()
     {
-        return isStarted && !isStopped;
+        return isStarted() && !isStopped;
     }
 
     void start()
     {
         starts.start();
-        isStarted = true;
     }
 
     void stop()

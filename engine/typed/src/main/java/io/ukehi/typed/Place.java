@@ -89,7 +89,7 @@ final class Place implements ObjIntConsumer<String>
         if (reportedCauses.size() < MAX_REPORTED_CAUSES && reportedCauses.add(text))
         {
             encoder.services.report(new RefusalCause(name + " has no encoding, so it was refused: " + text +
-                ". Check the value before you write it, and use Optional in place of null", cause));
+                ". Check the value first. If a component may be null, declare it as an Optional", cause));
         }
     }
 

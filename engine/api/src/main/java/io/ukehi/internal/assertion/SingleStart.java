@@ -4,8 +4,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Lets one of Ukehi's own state machines start only once, whatever wraps it. A node also stops a machine whose start
- * has failed, and that stop must not reach the node that is running the machine. Any thread may call this class.
+ * Lets one of Ukehi's own state machines start only once, even inside a wrapper. A node also stops a machine whose
+ * start has failed, and that stop must not reach the node that is running the machine. Any thread.
  */
 public final class SingleStart
 {

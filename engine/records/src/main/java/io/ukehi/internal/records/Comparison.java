@@ -67,7 +67,7 @@ public final class Comparison
     /** The misreadings among the {@linkplain #conflicts(Description, Description, String) conflicts of one codec}. */
     public static List<String> misreadings(final Description stored, final Description current, final String root)
     {
-        // The stored bytes cannot have an addition of a later version, whatever its name is.
+        // The stored bytes cannot have an addition of a later version, even if it reuses a stored name.
         return new Comparison(stored, current.limitedTo(current.roots.keySet(), stored.version), true).ofRoot(root);
     }
 

@@ -69,7 +69,8 @@ public final class Relay implements AutoCloseable
         this.driver = driver;
         this.settings = settings;
         this.isStopAsked = isStopAsked;
-        guard = new ThreadGuard(error -> settings.log().accept("cannot tell the programs of its end: " + error));
+        guard = new ThreadGuard(
+            error -> settings.log().accept("cannot tell the programs that the relay ends: " + error));
         claim = new StreamClaim(aeron, settings.streamId());
         programs = new Programs(aeron, settings);
     }
