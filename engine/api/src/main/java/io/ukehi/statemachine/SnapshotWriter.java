@@ -9,7 +9,7 @@ import org.agrona.DirectBuffer;
  * If a task does not repeat a refused record with the same bytes, or catches an exception of {@link #write}, the
  * snapshot would lack a record. If it goes back to an accepted record after a refusal, the snapshot would have that one
  * twice. The node then discards the snapshot, keeps its log, and tells its error handler. If it cannot tell whether a
- * record was accepted before, it keeps the snapshot and reports its doubt.
+ * record was accepted before, it discards the snapshot too, and compares all records of the next one.
  * <p>
  * A task may catch the exception for a record of up to 64 MiB that is too long, if it then writes all these bytes in
  * order, in pieces of at least 16 bytes with headers of at most 64 bytes.

@@ -6,6 +6,7 @@ import io.ukehi.statemachine.SnapshotTask;
 import io.ukehi.statemachine.SnapshotWriter;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.LongArrayList;
 import org.agrona.collections.LongHashSet;
 
@@ -40,8 +41,6 @@ public final class CheckedTask
 
     /** A task that drops refused records drops some of the first ones, so further ones need no memory. */
     private static final int MAX_NOTED = 1024;
-    /** A repeated group of records begins among the latest ones, so earlier ones need no memory. */
-    private static final int MAX_EARLIER = 64 * 1024;
     /** A task that offers one record so often in one call waits for room, which only its return can make. */
     private static final int MAX_REPEATS = 1000;
     /** A long record is refused in hundreds of cycles. All of it is compared only in the last one. */
@@ -57,8 +56,8 @@ public final class CheckedTask
     private final LongHashSet late = new LongHashSet();
     /** The accepted records of the last call that had any; perhaps only the first of them. */
     private final LongArrayList accepted = new LongArrayList();
-    /** The records that were accepted before a refused one, while the task writes others in its place. */
-    private final LongHashSet earlier = new LongHashSet();
+    /** For each refused record that the task owes, the one that was accepted last before it. */
+    private final Long2LongHashMap predecessors = new Long2LongHashMap(0);
 
     /** Null before the first call and after the last one. */
     private Thread caller;
@@ -81,6 +80,8 @@ public final class CheckedTask
     /** Whether the target has accepted no record since that refusal. */
     private boolean isAfterRefusal;
     private boolean isReordered;
+    /** Of the record that was accepted last; 0 if it was not hashed. */
+    private long lastHash;
     private long refusedHash;
     private long refusedHead;
     private long repeatedHash;
@@ -331,7 +332,7 @@ public final class CheckedTask
         {
             return resume(buffer, offset, length);
         }
-        if (isAfterRefusal || !earlier.isEmpty())
+        if (isAfterRefusal || !predecessors.isEmpty())
         {
             checkNoRepetition(hash(buffer, offset, length));
         }
@@ -344,6 +345,10 @@ public final class CheckedTask
             if (owed.size() < MAX_NOTED)
             {
                 owed.add(refusedHash);
+                if (0 != lastHash)
+                {
+                    predecessors.put(refusedHash, lastHash);
+                }
             }
             return false;
         }
@@ -354,28 +359,25 @@ public final class CheckedTask
         else
         {
             isAcceptedComplete = false;
+            lastHash = 0;
         }
         return true;
     }
 
-    /** A task that moves on only after several records writes some of them again before the refused one. */
+    /**
+     * A task that moves on only after several records begins its next call with an accepted one. If it writes a new
+     * header first, the refused record follows its predecessor for a second time. Other records may just be equal.
+     */
     private void checkNoRepetition(final long hash)
     {
-        if (isAfterRefusal && hash != refusedHash)
-        {
-            isReordered = true;
-            if (earlier.size() > MAX_EARLIER)
-            {
-                earlier.clear();
-            }
-            earlier.addAll(accepted);
-        }
-        if (earlier.contains(hash) && !owed.contains(hash))
+        final boolean isInPlaceOfRefused = isAfterRefusal && hash != refusedHash;
+        isReordered |= isInPlaceOfRefused;
+        if (isAfterRefusal ? isInPlaceOfRefused && accepted.containsLong(hash) : lastHash == predecessors.get(hash))
         {
             fail(AFTER_FALSE + "has written an accepted record again in its next call, or an equal one in place " +
                 "of the refused one. Move on after each accepted record, not after a group of them. " + RULE);
         }
-        else if (isAfterRefusal && hash != refusedHash && !isAcceptedComplete)
+        else if (isInPlaceOfRefused && !isAcceptedComplete)
         {
             needsEachHash = true;
             fail(AFTER_FALSE + "began its next call with another record, which it may have written before. The node " +
@@ -424,10 +426,8 @@ public final class CheckedTask
         {
             late.add(hash);
         }
-        if (owed.isEmpty())
-        {
-            earlier.clear();
-        }
+        predecessors.remove(hash);
+        lastHash = hash;
     }
 
     private void failForOtherBytes()

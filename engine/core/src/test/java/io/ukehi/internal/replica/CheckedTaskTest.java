@@ -118,11 +118,12 @@ class CheckedTaskTest implements CheckedTask.Target
     }
 
     @Test
-    void shouldFailWhenLaterEqualRecordsWouldHideADroppedOne()
+    void shouldAcceptEqualRecordsWhenATaskWritesARefusedOneLast()
     {
         rows.clear();
-        rows.addAll(List.of(0L, 1L, 2L, 3L, 4L, 5L, 6L, 7L, 8L, 7L, 7L));
-        assertNames("offered other bytes", run(passingOver(false)));
+        rows.addAll(List.of(0L, 1L, 2L, 3L, 4L, 5L, 6L, 7L, 8L, 6L, 0L));
+        assertNull(run(passingOver(true)));
+        assertEquals(11, written.size());
     }
 
     @Test
@@ -130,7 +131,7 @@ class CheckedTaskTest implements CheckedTask.Target
     {
         rows.clear();
         LongStream.range(0, 100).forEach(place -> rows.add(place % (ROOM + 2)));
-        assertNames("an equal one in place of the refused one", run(passingOver(false)));
+        assertNames("offered other bytes", run(passingOver(false)));
     }
 
     @Test
