@@ -154,8 +154,10 @@ class ChangedRecordsTest extends ThreeMembers
     {
         beginWithAnAccount();
         takeSnapshots();
-        three.accept = (three.replica.snapshotIndex() + 1) + "-" + (three.replica.snapshotIndex() + 9);
+        final long index = three.replica.snapshotIndex();
+        three.accept = (index + 1) + "-" + (index + 9);
         assertRefused(three, Forbidden.SWAPPED.build.get(), Forbidden.SWAPPED);
+        three.assertStopped("ukehi.check.accept=" + index + "-" + (index + 9));
     }
 
     @Test

@@ -95,7 +95,6 @@ final class SchemaKeeper
         {
             return;
         }
-        checkCommands();
         final String present = applier.schema().describe();
         if (present != description)
         {

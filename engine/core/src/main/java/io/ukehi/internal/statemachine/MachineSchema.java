@@ -97,11 +97,19 @@ public final class MachineSchema
         }
         if (!isAccepted(snapshotIndex))
         {
-            throw new MisreadStateException(source, misreadings, snapshotIndex, snapshotIndex);
+            throw refusal(source, misreadings, snapshotIndex, snapshotIndex);
         }
         state.services.report(new IllegalStateException(MisreadStateException.describe(source, misreadings) +
             ". The member goes on, because ukehi.check.accept is set. Remove that after its next snapshot"));
         return false;
+    }
+
+    /** The advised range includes the accepted one, which another stop of the member may need. */
+    private MisreadStateException refusal(
+        final String source, final List<String> misreadings, final long fromIndex, final long toIndex)
+    {
+        return new MisreadStateException(source, misreadings,
+            acceptedTo < 0 ? fromIndex : Math.min(fromIndex, acceptedFrom), Math.max(toIndex, acceptedTo));
     }
 
     /** Whether this build could not decode a command up to an index. */
@@ -131,7 +139,7 @@ public final class MachineSchema
         }
         if (!changes.isEmpty())
         {
-            throw new MisreadStateException(source,
+            throw refusal(source,
                 List.of("The command of entry " + index + " is unreadable: " + String.join(". ", changes)),
                 index, toIndex);
         }
