@@ -88,7 +88,7 @@ final class WalletLoad
             latencies.getValueAtPercentile(50) / 1e3 + " " + latencies.getValueAtPercentile(99) / 1e3;
     }
 
-    /** Replies come in the order of the commands. A refusal would cost less than a transfer, so it ends the load. */
+    /** A refusal would cost less than a transfer, so it ends the load. */
     private void run(final int inFlight, final LongPredicate isDue, final LongFunction<Wallet.Command> commands)
     {
         final ArrayDeque<Call> calls = new ArrayDeque<>();

@@ -1,7 +1,6 @@
 package io.ukehi.internal.cli.kv;
 
 import io.ukehi.client.ClientContext;
-import io.ukehi.client.Outcome;
 import io.ukehi.client.OutcomeUnknownException;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.client.UkehiClientException;
@@ -12,8 +11,6 @@ import io.ukehi.internal.events.EventLine;
 import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvCodec;
 import io.ukehi.kv.KvException;
-import io.ukehi.kv.KvReplyDecoder;
-import io.ukehi.kv.KvStatus;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -46,7 +43,6 @@ public final class ImportCommand extends ClusterCommand
     private static final long POLL_INTERVAL_NS = 20_000;
 
     private final UnsafeBuffer command = new UnsafeBuffer(new byte[KvCodec.MAX_COMMAND_LENGTH]);
-    private final KvReplyDecoder reply = new KvReplyDecoder();
     private final List<Entry> batch = new ArrayList<>();
     private long storedCount;
     /** Entries that were sent, and may be stored although they are not counted. */
@@ -133,22 +129,28 @@ public final class ImportCommand extends ClusterCommand
         final KvClient store = new KvClient(client);
         final Set<Entry> others = new HashSet<>();
         final Set<ByteBuffer> keys = new HashSet<>();
-        final List<Entry> sent = new ArrayList<>();
-        final int[] answered = {0};
+        final ImportReplies replies = new ImportReplies(others, unknown);
         for (final Entry entry : entries)
         {
             // A later entry of a key must not overtake an earlier one.
             long result = keys.add(ByteBuffer.wrap(entry.key())) && 0 == entry.ttlNs() ? offer(client, entry) : 0;
             while (UkehiClient.BACK_PRESSURED == result && client.outstandingCount() > 0)
             {
-                poll(client, sent, answered, others);
+                poll(client, replies);
                 result = offer(client, entry);
             }
-            (result > 0 ? sent : others).add(entry);
+            if (result > 0)
+            {
+                replies.onSent(result, entry);
+            }
+            else
+            {
+                others.add(entry);
+            }
         }
-        while (answered[0] < sent.size())
+        while (replies.missingCount() > 0)
         {
-            poll(client, sent, answered, others);
+            poll(client, replies);
         }
         storedCount += entries.size() - others.size();
         for (final Entry entry : entries.stream().filter(others::contains).toList())
@@ -172,24 +174,11 @@ public final class ImportCommand extends ClusterCommand
             new UnsafeBuffer(entry.value()), 0, entry.value().length));
     }
 
-    /** The replies come in the order of the commands. */
-    private void poll(
-        final UkehiClient client, final List<Entry> sent, final int[] answered, final Set<Entry> others)
+    private static void poll(final UkehiClient client, final ImportReplies replies)
     {
-        final int before = answered[0];
-        client.poll((id, outcome, code, index, token, buffer, offset, length) ->
-        {
-            final Entry entry = sent.get(answered[0]++);
-            if (Outcome.UNKNOWN == outcome)
-            {
-                unknown.add(entry);
-            }
-            if (Outcome.COMMITTED != outcome || !reply.wrap(buffer, offset, length) || KvStatus.OK != reply.status())
-            {
-                others.add(entry);
-            }
-        });
-        if (before == answered[0])
+        final int before = replies.missingCount();
+        client.poll(replies);
+        if (before == replies.missingCount())
         {
             LockSupport.parkNanos(POLL_INTERVAL_NS);
         }
