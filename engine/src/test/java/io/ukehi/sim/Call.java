@@ -23,6 +23,9 @@ final class Call
     /** Whether it waits in the queue of an {@code AsyncClient}, where it may fail. Its bytes are unique. */
     boolean isQueued;
     boolean isSent;
+    /** Whether the first node that applies it has yet to decide whether it throws. */
+    boolean mayThrow;
+    boolean isDoomed;
     /** When the client must have ended it. */
     long dueNs;
     /** Whether the cluster was healthy when it began. */

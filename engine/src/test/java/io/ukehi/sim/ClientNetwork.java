@@ -35,8 +35,9 @@ final class ClientNetwork
         this.settings = world.settings();
         this.random = random;
         staleNs = random.between(10 * SimSettings.MS, 3_000 * SimSettings.MS);
-        datagramLength = random.between(128, 1376);
-        bufferLength = random.between(256, 256 + random.nextInt(random.nextBoolean() ? 2_000 : 64_000));
+        datagramLength = settings.bursts.widen(random.between(128, 1376), 32);
+        bufferLength = settings.bursts.widen(
+            random.between(256, 256 + random.nextInt(random.nextBoolean() ? 2_000 : 64_000)), 100);
         final int least = 256 << random.nextInt(4);
         terms = new TermLengths(
             least, least * (TermLengths.LONG / TermLengths.SHORT),

@@ -131,6 +131,22 @@ final class ClientWire
         }
     }
 
+    /** The sequence of the last command in a message; 0 if it has none. */
+    static long lastSequenceOf(final DirectBuffer message)
+    {
+        final CommandRecordDecoder last = new CommandRecordDecoder();
+        long sequence = 0;
+        final boolean hasCommands =
+            CommandDecoder.TEMPLATE_ID == new MessageHeaderDecoder().wrap(message, 0).templateId();
+        for (int at = HEADER_LENGTH + CommandDecoder.BLOCK_LENGTH; hasCommands && at < message.capacity();
+            at = BitUtil.align(at + CommandRecordDecoder.sessionIdEncodingOffset() + last.length(), Long.BYTES))
+        {
+            last.wrap(message, at, CommandRecordDecoder.BLOCK_LENGTH, CommandRecordDecoder.SCHEMA_VERSION);
+            sequence = last.sequence();
+        }
+        return sequence;
+    }
+
     private void onSubscribe(final UnsafeBuffer message)
     {
         final SubscribeDecoder subscribe = new SubscribeDecoder().wrapAndApplyHeader(message, 0, header);

@@ -36,6 +36,7 @@ final class Doorman extends WrappedMachine
         machine.onCommand(header, buffer, offset, length, reply);
         if (header.sessionId() > 0 && world.users().shutsOut(header.index(), false))
         {
+            world.runs().onApplied(FaultKind.CLOSE_IN_RUN, header.index());
             services.close(header.sessionId());
         }
     }

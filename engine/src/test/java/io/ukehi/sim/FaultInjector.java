@@ -236,6 +236,23 @@ final class FaultInjector
         }
     }
 
+    /** A run is in flight only briefly, so a leader that ends at a random time hardly ever leaves a part of one. */
+    void onRunAppended(final SimNode leader)
+    {
+        if (settings.bursts.length > 0 && !world.isHealed() && !world.latecomers().isInFlight() &&
+            settings.crashWeight > 0 && 0 == random.nextInt(64))
+        {
+            if (random.nextBoolean())
+            {
+                leader.lastSend().plan(random.nextInt(8));
+            }
+            else
+            {
+                leader.disk().plan(FaultKind.POWER_CUT_AT_DISK, random.nextInt(3));
+            }
+        }
+    }
+
     private void strikeNode(final SimNode node)
     {
         final FaultKind kind = DEATHS[random.nextInt(DEATHS.length)];

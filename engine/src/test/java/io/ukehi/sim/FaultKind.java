@@ -181,6 +181,22 @@ public enum FaultKind
     SENDER_OVERTAKEN,
     /** A named sender gets a reply that the holder before it has missed. */
     REPLY_INHERITED,
+    /** A command continues a {@linkplain Runs run}. */
+    COMMAND_IN_RUN,
+    /** A command inside a run throws. */
+    FAILURE_IN_RUN,
+    /** A member skips a command inside a run, because the log records its failure. */
+    SKIP_IN_RUN,
+    /** A leader takes only the first commands of a message, because a limit is reached. */
+    LIMIT_IN_RUN,
+    /** The state machine closes a session inside its run. */
+    CLOSE_IN_RUN,
+    /** A snapshot ends inside a run. */
+    SNAPSHOT_IN_RUN,
+    /** A new leader has only the first commands of a run. */
+    LEADER_CHANGE_IN_RUN,
+    /** A node has lost the end of its log, and recovers only the first commands of a run. */
+    CRASH_IN_RUN,
     /** The request of a program that embeds a node is lost. */
     LOST_REQUEST,
     /** The answer to such a program is lost. */

@@ -49,6 +49,10 @@ final class FutureProgram extends AsyncUser
     void work()
     {
         subscriber.lookAfter(stepped.client);
+        for (int left = nextBurst(); left > 0 && openCount() < settings.bursts.length; left--)
+        {
+            submit(newCommandOfBurst());
+        }
         while (openCount() < 2 * settings.sessionWindow && random.nextInt(3) > 0 && happens(2))
         {
             if (0 == random.nextInt(3))
@@ -80,7 +84,11 @@ final class FutureProgram extends AsyncUser
     private void submit()
     {
         // These have a value that no other command has, by which the simulator knows them on the wire.
-        final Call call = newCommand(random.nextBoolean() ? History.PUT : History.CAS);
+        submit(newCommand(random.nextBoolean() ? History.PUT : History.CAS));
+    }
+
+    private void submit(final Call call)
+    {
         final Duration timeout = anyTimeout();
         call.isQueued = true;
         call.isHealthy = lastCommands < 3;

@@ -31,6 +31,10 @@ final class KeyedProgram extends MortalProgram
         {
             settle(happens(4) ? keys.newRequest(newCall().command) : keys.anyRequest(random));
         }
+        for (int left = nextBurst(); left > 0; left--)
+        {
+            offerWithKey(happens(8) ? keys.anyRequest(random) : null);
+        }
         while (commands.size() < settings.sessionWindow && happens(2))
         {
             offerWithKey(random.nextBoolean() ? null : keys.anyRequest(random));

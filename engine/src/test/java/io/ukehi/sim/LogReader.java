@@ -175,6 +175,7 @@ final class LogReader extends User
             {
                 final Long last = sequences.put(command.sessionId(), command.correlationId());
                 final Call call = world.calls().of(command);
+                check(!call.isDoomed, "a subscriber gets no failed command");
                 // A subscriber gets only what its member has applied, so the OnceMachine has seen it.
                 check(0 == call.index && !call.isOnce() || index == call.index,
                     "a subscriber gets a command where it was applied");

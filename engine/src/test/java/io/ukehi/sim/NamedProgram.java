@@ -41,6 +41,10 @@ final class NamedProgram extends MortalProgram
         {
             takeName();
         }
+        for (int left = nextBurst(); left > 0 && null != client; left--)
+        {
+            offer();
+        }
         while (null != client && commands.size() < settings.sessionWindow && happens(2))
         {
             if (happens(6))

@@ -53,6 +53,7 @@ final class NodeEvents
             world.invariants().afterStep(node);
             world.members().check(node);
             world.users().afterStep(node);
+            world.runs().onApplied(FaultKind.SNAPSHOT_IN_RUN, node.snapshotIndex());
             if (world.hasKeys())
             {
                 world.keys().check(node);

@@ -74,6 +74,10 @@ final class NumberedProgram extends AsyncUser
     @Override
     void work()
     {
+        for (int left = isReady ? nextBurst() : 0; left > 0 && openCount() < settings.bursts.length; left--)
+        {
+            submit();
+        }
         while (isReady && openCount() < 2 * settings.sessionWindow && happens(2))
         {
             submit();

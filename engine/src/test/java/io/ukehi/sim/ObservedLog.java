@@ -95,6 +95,10 @@ final class ObservedLog implements RaftLog
             "what was in the log is the same after a restart", node.id(), last);
         attempted = NONE;
         truncatingFrom = Long.MAX_VALUE;
+        if (last + 1 < before.length)
+        {
+            node.world().runs().onEndOfLog(FaultKind.CRASH_IN_RUN, digests[last]);
+        }
     }
 
     /** A run ends; what it had made durable is expected back. */
@@ -161,6 +165,7 @@ final class ObservedLog implements RaftLog
                 terms[i] = cursor.term();
                 tokens[i] = cursor.token();
                 digests[i] = digest(digests[i - 1], crc, cursor.payloadLength(), tokens[i], terms[i]);
+                node.world().runs().onEntry(node, digests[i - 1], digests[i], cursor);
                 if (EntryType.CONFIGURATION == cursor.type())
                 {
                     final Configuration next = Configuration.decode(
@@ -269,6 +274,10 @@ final class ObservedLog implements RaftLog
         {
             Violation.check(index == lastIndex + 1, "entries follow one another", node.id(), index);
             collect(index, index);
+            if (terms[(int)index - 1] != term)
+            {
+                node.world().runs().onEndOfLog(FaultKind.LEADER_CHANGE_IN_RUN, digests[(int)index - 1]);
+            }
             node.ownTime().onStamped(digests[(int)index - 1], stepNs, digests[(int)index]);
         }
         else

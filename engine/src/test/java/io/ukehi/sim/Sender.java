@@ -79,6 +79,10 @@ final class Sender extends User implements ReplyListener, QueryListener
         }
         else if (Phase.FAULTS == phase && world.timeNs() >= Math.max(thinkEndNs, world.lullEndNs()))
         {
+            for (int left = nextBurst(); left > 0 && offer(happens(16) ? anyCommand() : newCommandOfBurst()); )
+            {
+                left--;
+            }
             while (commands.size() + reads.size() < settings.sessionWindow && random.nextInt(3) > 0 && begin())
             {
                 thinkEndNs = world.timeNs() + random.nextLong(1 + settings.thinkNs);
@@ -158,8 +162,17 @@ final class Sender extends User implements ReplyListener, QueryListener
 
     private boolean offerCommand()
     {
-        final Call call = wantsLongReply() ? new Call(Call.NO_OP, LongReplies.request(random, 0)) :
+        return offer(anyCommand());
+    }
+
+    private Call anyCommand()
+    {
+        return wantsLongReply() ? new Call(Call.NO_OP, LongReplies.request(random, 0)) :
             world.dialect().isKeyValue() && happens(4) ? newTransaction() : newCommand(random.nextInt(4));
+    }
+
+    private boolean offer(final Call call)
+    {
         final long id = client.offer(new UnsafeBuffer(call.command), 0, call.command.length);
         if (id < 0)
         {
@@ -216,6 +229,12 @@ final class Sender extends User implements ReplyListener, QueryListener
             {
                 isRestDue = true;
             }
+        }
+        else if (Outcome.REJECTED == outcome)
+        {
+            check(ReplyCode.FAILED == code && (call.isDoomed || !world.dialect().isKeyValue()),
+                "only a command that throws is called failed");
+            onNotApplied(call);
         }
         else
         {

@@ -28,13 +28,14 @@ final class SimFrontend implements FrontendPort
     private final ClientNetwork network;
     private final Station station;
     private final CountedMemory memory;
-    private final Fragments fragments = new Fragments();
+    private final Fragments fragments;
     private ClientService service;
 
     SimFrontend(final World world, final int memberId, final Station station, final SimRandom random)
     {
         this.network = world.clientNetwork();
         this.station = station;
+        fragments = new Fragments(world.runs());
         final ClientFrontendConfig config = new ClientFrontendConfig(CLUSTER_ID, GROUP_ID, memberId);
         config.sessionLimit = 32;
         config.sessionTimeoutNs = world.settings().sessionLimits.timeoutNs();
@@ -124,13 +125,25 @@ final class SimFrontend implements FrontendPort
 
     private static final class Fragments implements Station.Reader
     {
+        private final Runs runs;
         private FragmentReceiver receiver;
+
+        Fragments(final Runs runs)
+        {
+            this.runs = runs;
+        }
 
         @Override
         public boolean onFragment(final int image, final Pipe.Fragment fragment)
         {
-            return receiver.onFragment(
+            final int commandCount = runs.commandCount();
+            final boolean isTaken = receiver.onFragment(
                 image, fragment.flags(), fragment.messageLength(), fragment.bytes(), 0, fragment.bytes().capacity());
+            if (runs.commandCount() > commandCount && null != fragment.whole())
+            {
+                runs.onTaken(ClientWire.lastSequenceOf(fragment.whole()));
+            }
+            return isTaken;
         }
 
         @Override

@@ -83,6 +83,7 @@ final class SimSettings
     final int senders;
     /** Commands that one of them may have in flight. */
     final int sessionWindow;
+    final Bursts bursts;
     /** How often a user rests, at times for longer than its session lives. */
     final double absenceRate;
     final SessionLimits sessionLimits;
@@ -101,7 +102,6 @@ final class SimSettings
     final int leaseReaders;
     /** How long a reader waits for an answer. */
     final long readTimeoutNs;
-    final long readLeaseMarginNs;
     final CorruptionPolicy corruptionPolicy;
     /** How the weather ends: with one of the two kinds that strike many disks at once, or null. */
     final FaultKind finale;
@@ -126,8 +126,9 @@ final class SimSettings
     /** Longest constant delay between two nodes, one way; 0 if all are at one site. */
     final long farNs;
 
-    SimSettings(final SimRandom random)
+    SimSettings(final SimRandom random, final Bursts bursts)
     {
+        this.bursts = bursts;
         isChanging = 0 == random.nextInt(3);
         members = isChanging ? random.between(1, 4) :
             new int[]{1, 2, 3, 3, 3, 3, 4, 5, 5, 5, 6, 7}[random.nextInt(12)];
@@ -144,7 +145,7 @@ final class SimSettings
         isFifo = 0 == random.nextInt(3);
         driftPerMillion = random.nextBoolean() ? 0 : random.between(100, 30_000);
         allocationSliceLength = random.between(512, 16 * 1024);
-        applyLimit = random.between(1, random.nextBoolean() ? 4 : 64);
+        applyLimit = bursts.widen(random.between(1, random.nextBoolean() ? 4 : 64), 1);
         final long tokens = 0 == random.nextInt(4) ? random.between(2, 60) : FencingToken.MAX_PART;
         keys = random.between(1, 6);
         farNs = 0 == random.nextInt(10) ? 1 + random.nextLong(electionMinNs) : 0;
@@ -171,7 +172,6 @@ final class SimSettings
         isReadLease = random.nextBoolean();
         leaseReaders = isReadLease ? random.nextInt(readers + 1) : 0;
         readTimeoutNs = random.nextBoolean() ? requestTimeoutNs : shortReadTimeoutNs(random);
-        readLeaseMarginNs = readLeaseMarginNs();
         corruptionPolicy = corruptionPolicy(random);
         finale = isChanging ? null : finale(random);
         snapshots = isDamaging || null != finale ? null : snapshotPolicy(random);
@@ -187,8 +187,8 @@ final class SimSettings
         maxAppendBytes = isMuch ? MUCH_LENGTH : random.between(64, 64 + random.nextInt(4096));
         maxInflightBytes = maxAppendBytes * random.between(1, 8);
         inflightMessages = random.between(1, 32);
-        pendingLimit = isMuch ? MUCH_COUNT : random.between(1, 64);
-        pendingLength = isMuch ? MUCH_LENGTH : random.between(1, 1 + random.nextInt(10_000));
+        pendingLimit = bursts.widen(isMuch ? MUCH_COUNT : random.between(1, 64), 1);
+        pendingLength = bursts.widen(isMuch ? MUCH_LENGTH : random.between(1, 1 + random.nextInt(10_000)), 100);
         isOnRequest = isMuch && size > 2 && random.nextBoolean();
         hasShortLimits = 0 == random.nextInt(8);
         hasFewTimers = 0 == random.nextInt(4);
@@ -238,12 +238,13 @@ final class SimSettings
         return 0 == farNs ? 0 : Math.floorMod(SimRandom.mix(farNs + (1L << one | 1L << other)), farNs);
     }
 
-    private static SessionLimits sessionLimits(final SimRandom random, final int clients)
+    private SessionLimits sessionLimits(final SimRandom random, final int clients)
     {
         return new SessionLimits(
             random.nextInt(5) > 0 ? 4 * clients + 4 : random.between(1, 2 * clients),
-            random.between(2_000 * MS, 4_000 * MS), random.between(1, 8),
-            random.between(1, 1 + random.nextInt(1_000)), random.between(1, 1 + random.nextInt(1_000)),
+            random.between(2_000 * MS, 4_000 * MS), bursts.widen(random.between(1, 8), 1),
+            bursts.widen(random.between(1, 1 + random.nextInt(1_000)), 100),
+            bursts.widen(random.between(1, 1 + random.nextInt(1_000)), 100),
             random.nextBoolean() ? Pushes.LIMIT_DEFAULT : random.nextInt(3_000), Long.MAX_VALUE);
     }
 
@@ -404,7 +405,8 @@ final class SimSettings
             " us" + (isFifo ? " in order" : "") + ", flush " + flushDelayNs / US + " us, segments of " +
             segmentLength + ", appends of " + maxAppendBytes + " x" + maxInflightMessages() + ", " + clients +
             " clients on " + keys + " keys, sessions of " + sessionLimits.timeoutNs() / MS + " ms" +
-            (null == byBytes ? "" : ", snapshots by bytes");
+            (null == byBytes ? "" : ", snapshots by bytes") +
+            (0 == bursts.length ? "" : ", bursts of up to " + bursts.length);
     }
 
     RaftConfig raftConfig(final int id, final SimRandom ofNode)
@@ -428,7 +430,7 @@ final class SimSettings
         config.address = "node" + id + ":1";
         config.clientPort = 2;
         config.isReadLease = isReadLease;
-        config.readLeaseMarginNs = readLeaseMarginNs;
+        config.readLeaseMarginNs = readLeaseMarginNs();
         config.snapshotBytesPerSecond = snapshotBytesPerSecond;
         return config;
     }

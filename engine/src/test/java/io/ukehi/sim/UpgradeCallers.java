@@ -10,11 +10,14 @@ import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.statemachine.SessionState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The callers of {@link Upgrades}: a program in each member that reads and writes, and a client with a session and
- * request keys, which repeats its command at each leader until it has an outcome.
+ * request keys, which repeats its commands at each leader until they have outcomes. It sends some in a
+ * {@linkplain Runs run}, so that members meet a bug, or pass over a call, in its middle.
  */
 final class UpgradeCallers
 {
@@ -27,15 +30,20 @@ final class UpgradeCallers
     {
     }
 
+    /** @param key {@link #NONE} for a command without one. */
+    private record Command(int kind, int key)
+    {
+    }
+
     private final Upgrades world;
     private final SimRandom random;
     private final double rate;
     private final int kinds;
     private final UnsafeBuffer payload = new UnsafeBuffer(new byte[64]);
     private final List<Proposal> proposals = new ArrayList<>();
+    /** The client's commands that have no outcome yet, by their sequences. */
+    private final NavigableMap<Long, Command> open = new TreeMap<>();
     private long sequence;
-    private int kind = NONE;
-    private int key;
 
     UpgradeCallers(final Upgrades world, final SimRandom random)
     {
@@ -46,16 +54,19 @@ final class UpgradeCallers
     }
 
     /** The client begins its next command. */
-    void send(final int newKind)
+    void send(final int kind)
     {
-        sequence++;
-        kind = newKind;
-        key = world.isCalm || random.nextBoolean() ? NONE : kind * KEYS + random.nextInt(KEYS);
+        send(kind, !world.isCalm && random.nextBoolean());
+    }
+
+    private void send(final int kind, final boolean hasKey)
+    {
+        open.put(++sequence, new Command(kind, hasKey ? kind * KEYS + random.nextInt(KEYS) : NONE));
     }
 
     boolean isAnswered()
     {
-        return NONE == kind;
+        return open.isEmpty();
     }
 
     void act(final UpgradeMember member)
@@ -76,16 +87,21 @@ final class UpgradeCallers
         }
         if (!world.isCalm && isAnswered() && random.chance(rate))
         {
-            send(random.nextInt(kinds));
+            final boolean haveKeys = random.nextBoolean();
+            for (int left = random.nextBoolean() ? 1 : SteppedMember.SESSIONS.replyLimit(); left > 0; left--)
+            {
+                send(random.nextInt(kinds), haveKeys);
+            }
         }
         final SessionState session = replica.sessions().ofClient(CLIENT_ID);
         if (null == session)
         {
             replica.gate().open(CLIENT_ID);
         }
-        else if (!isAnswered())
+        else
         {
-            repeat(replica, session);
+            // The gate may answer a repetition at once, which ends the command.
+            new TreeMap<>(open).forEach((number, command) -> repeat(replica, session, number, command));
         }
     }
 
@@ -98,26 +114,27 @@ final class UpgradeCallers
         proposals.add(new Proposal(index, replica.raft().term()));
     }
 
-    private void repeat(final Replica replica, final SessionState session)
+    private void repeat(final Replica replica, final SessionState session, final long number, final Command command)
     {
+        final int key = command.key;
         new SessionCommandEntryEncoder().wrap(payload, 0)
-            .sessionId(session.id()).sequence(sequence).firstUnanswered(sequence);
+            .sessionId(session.id()).sequence(number).firstUnanswered(open.firstKey());
         int length = SessionCommandEntryEncoder.BLOCK_LENGTH;
         if (NONE != key)
         {
             payload.putByte(length++, (byte)1);
             payload.putByte(length++, (byte)key);
         }
-        payload.putByte(length++, (byte)kind);
+        payload.putByte(length++, (byte)command.kind);
         final int type = NONE == key ? EntryType.SESSION_COMMAND : EntryType.KEYED_COMMAND;
         replica.gate().propose(CLIENT_ID, type, payload, 0, length);
     }
 
     void onEnded(final UpgradeMember member, final long sessionId, final long correlationId)
     {
-        if (NO_SESSION != sessionId && sequence == correlationId && member.isLeader())
+        if (NO_SESSION != sessionId && member.isLeader())
         {
-            kind = NONE;
+            open.remove(correlationId);
         }
     }
 

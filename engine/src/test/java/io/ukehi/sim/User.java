@@ -6,6 +6,7 @@ import io.ukehi.client.ClientContext;
 import io.ukehi.internal.client.link.ClientAccess;
 import io.ukehi.internal.client.link.ClientEndpoint;
 import io.ukehi.internal.raft.Configuration;
+import io.ukehi.kv.KvCodec;
 import org.agrona.LangUtil;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -55,6 +56,7 @@ abstract class User implements IdleStrategy
 
     private static final ClientAccess<ClientContext, AsyncClient> ACCESS =
         ClientAccess.of(ClientContext.class, AsyncClient.class);
+    private static final UnsafeBuffer BURST_KEY = new UnsafeBuffer(new byte[]{'~'});
     private static final long LONG_TIMEOUT_NS = 30_000 * SimSettings.MS;
     private static final long BACKOFF_MIN_NS = 20 * SimSettings.MS;
     private static final long BACKOFF_MAX_NS = 250 * SimSettings.MS;
@@ -82,6 +84,7 @@ abstract class User implements IdleStrategy
     /** The value that it has seen last of each key. */
     private final long[] seen;
     private long restEndNs;
+    private long burstDueNs;
     private long wakeNs = Station.NEVER;
     private long wakeToken;
 
@@ -158,7 +161,8 @@ abstract class User implements IdleStrategy
             .responseChannel("").responseStreamId(0).termLength(0).maxCommandLength(SimApplication.MAX_LENGTH)
             .connectTimeoutNs(LONG_TIMEOUT_NS).messageTimeoutNs(messageTimeoutNs)
             .keepAliveIntervalNs(2 * tickNs).keepAliveTimeoutNs(6 * tickNs).backoffNs(BACKOFF_MIN_NS, BACKOFF_MAX_NS)
-            .maxOutstanding(random.between(1, 16)).fragmentLimit(random.between(1, 64))
+            .maxOutstanding(settings.bursts.widen(random.between(1, 16), 1))
+            .fragmentLimit(random.between(1, 64))
             .nanoClock(host::nanoTime).idleStrategy(this);
         ACCESS.ports(context, host::open);
         say("opens a client of version " + host.wire.version + " to " + context.endpoints() + ", with a timeout of " +
@@ -223,6 +227,35 @@ abstract class User implements IdleStrategy
         return Phase.FAULTS == phase && 0 == random.nextInt(oneIn);
     }
 
+    /** How many commands the user sends at once in this turn, beyond its usual window; mostly 0. */
+    final int nextBurst()
+    {
+        if (0 == settings.bursts.length || Phase.FAULTS != phase || world.timeNs() < burstDueNs)
+        {
+            return 0;
+        }
+        // Long bursts are rarer, so that the cluster mostly keeps up.
+        final int length = random.between(2, settings.bursts.length);
+        burstDueNs = world.timeNs() + random.nextLong(length * 20 * SimSettings.MS);
+        return length;
+    }
+
+    /**
+     * A short command whose bytes are unique, and which may throw. Its key is not one of the history, because no check
+     * could order hundreds of concurrent calls. {@link Calls} checks its place and its reply.
+     */
+    final Call newCommandOfBurst()
+    {
+        final UnsafeBuffer value = new UnsafeBuffer(new byte[Long.BYTES + random.nextInt(2 * Long.BYTES)]);
+        value.putLong(0, random.nextLong());
+        final UnsafeBuffer command = new UnsafeBuffer(new byte[world.dialect().maxCommandLength()]);
+        final int length = KvCodec.encodePut(command, 0, BURST_KEY, 0, 1, value, 0, value.capacity());
+        final Call call = new Call(Call.NO_OP, Calls.bytes(command, 0, length));
+        // The imitation of a released client would understand a code that the real one does not.
+        call.mayThrow = !host.wire.isReleased();
+        return call;
+    }
+
     /** The oldest call that the client may be sending for the first time; null if there is none. */
     final Call takeUnsent(final long sessionId, final byte[] command)
     {
@@ -258,6 +291,7 @@ abstract class User implements IdleStrategy
         check(index <= world.invariants().committedIndex() &&
             (0 == call.index || call.index == index && Arrays.equals(call.reply, reply)),
             "a call's result belongs to that call");
+        check(!call.isDoomed, "a command that has thrown gets no reply");
         if (Call.NO_OP != call.op)
         {
             final long answer = decode(reply);

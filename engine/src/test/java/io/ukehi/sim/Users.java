@@ -1,5 +1,6 @@
 package io.ukehi.sim;
 
+import io.ukehi.internal.raft.ClusterVersion;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.replica.Replica;
 import java.util.ArrayList;
@@ -231,6 +232,18 @@ final class Users
             }
             return isSo;
         });
+    }
+
+    /** Whether the state machine throws at the command of a call. The first node that applies it decides for all. */
+    boolean dooms(final Call call, final long index)
+    {
+        if (call.mayThrow)
+        {
+            call.mayThrow = false;
+            call.isDoomed = !world.isHealed() && ClusterVersion.hasChecks(world.members().agreedAt(index)) &&
+                random.chance(world.checks().failureRate());
+        }
+        return call.isDoomed;
     }
 
     /** Whether users rest between their last calls, which takes simulated time. */

@@ -39,6 +39,7 @@ public final class World
     private final ClientNetwork clientNetwork;
     private final Users users;
     private final Calls calls = new Calls();
+    private final Runs runs = new Runs(this);
     private final RequestKeys keys;
     private final SenderNames names = new SenderNames(this);
     private final Readers readers;
@@ -83,7 +84,8 @@ public final class World
         this.seed = seed;
         this.trace = trace;
         this.random = new SimRandom(seed);
-        this.settings = new SimSettings(random.split(1));
+        this.settings =
+            new SimSettings(random.split(1), new Bursts(new SimRandom(seed).split(15), null == application));
         this.checks = CheckSettings.of(settings, new SimRandom(seed).split(10));
         this.dialect = null == application ?
             new KvDialect(this) :
@@ -145,6 +147,7 @@ public final class World
             {
                 lastChecks.checkLiveness();
             }
+            runs.count();
             isUndecided = lastChecks.checkHistory();
             // A user's state machine may have no snapshots, or timers that never come to rest.
             if (!isHalted && dialect.isKeyValue())
@@ -379,6 +382,11 @@ public final class World
     boolean hasNames()
     {
         return settings.hasNames && dialect.isKeyValue();
+    }
+
+    Runs runs()
+    {
+        return runs;
     }
 
     RequestKeys keys()
