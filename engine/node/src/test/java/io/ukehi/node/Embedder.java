@@ -410,7 +410,11 @@ final class Embedder implements StateMachine, AutoCloseable
     @Override
     public long stateDigest()
     {
-        at(Place.STATE_DIGEST);
+        // The launch asks too, to learn whether the state is empty. The program has no node yet at that time.
+        if (count > 0)
+        {
+            at(Place.STATE_DIGEST);
+        }
         return count + 1;
     }
 
