@@ -189,7 +189,7 @@ class FullHeapTest
             state = isBusy ? new byte[16 * 1024 * 1024] : null;
         }
 
-        /** A growing state takes whatever other threads release when they meet the full heap first. */
+        /** If another thread meets the full heap first and releases a reserve, the growing state fills it. */
         private void fillForGood()
         {
             final long growthNs = "growing state".equals(setUp) ? 2 * Heap.HOLD_NS : 0;
