@@ -79,7 +79,7 @@ public class ClientCodecBenchmark
                 .sequence(6 + i);
         }
         new MessageSeal().seal(command, 0, command.capacity());
-        reply = new UnsafeBuffer(ByteBuffer.allocateDirect(ClientMessageEncoder.REPLY_HEAD_LENGTH +
+        reply = new UnsafeBuffer(ByteBuffer.allocate(ClientMessageEncoder.REPLY_HEAD_LENGTH +
             count * ClientMessageEncoder.replyRecordLength(length)));
         if (0 == decodeCommands() || 0 != drops.total())
         {

@@ -20,7 +20,7 @@ final class BudgetMutants
             new Mutant("a client that has gone keeps its part of the budget", 72,
                 "internal/transport/ClientConnections", "        connection.outbox.close();\n", ""),
             new Mutant("a member goes by its own budget for kept replies", 73, "internal/statemachine/ReplyMemory",
-                "final long openBytes = agreedLimit - agreedLimit / 8;",
+                "final long openBytes = openBytes();",
                 "final long agreedLimit = ownLimit / 2; final long openBytes = agreedLimit;"),
             new Mutant("a member releases a reply that its client has not confirmed", 73,
                 "internal/replica/SessionGate",

@@ -46,6 +46,7 @@ final class MutantCatalogue
         MUTANTS.addAll(RebootMutants.all());
         MUTANTS.addAll(ArchiveMutants.all());
         MUTANTS.addAll(ProcedureMutants.all());
+        MUTANTS.addAll(RunMutants.all());
     }
 
     private MutantCatalogue()

@@ -96,7 +96,6 @@ final class NodeListener extends ClientReplies
         {
             final Call call = world.calls().onApplied(node, header, Calls.bytes(reply, offset, length));
             world.workload().onCommitted(node, header, call.op, reply, offset, length);
-            super.onCommitted(header, reply, offset, length, isProposedHere);
             return;
         }
         final int op = (int)header.correlationId();

@@ -3,6 +3,7 @@ package io.ukehi.sim;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.EntryType;
+import io.ukehi.internal.raft.PayloadRun;
 import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.segment.EntryFrame;
 import java.util.ArrayList;
@@ -260,25 +261,23 @@ final class ObservedLog implements RaftLog
 
     @Override
     public long append(
-        final int type,
-        final long term,
-        final long token,
-        final long clusterTimeNs,
-        final DirectBuffer payload,
-        final int offset,
-        final int length)
+        final int type, final long term, final long token, final long clusterTimeNs, final PayloadRun run)
     {
         final long stepNs = clusterTimeNs - log.lastClusterTimeNs();
-        final long index = log.append(type, term, token, clusterTimeNs, payload, offset, length);
+        final long index = log.append(type, term, token, clusterTimeNs, run);
         if (index > 0)
         {
             Violation.check(index == lastIndex + 1, "entries follow one another", node.id(), index);
-            collect(index, index);
+            collect(index, index + run.count() - 1);
+            Violation.check(lastIndex == log.lastIndex(), "a run is limited to what was appended", node.id(), index);
             if (terms[(int)index - 1] != term)
             {
                 node.world().runs().onEndOfLog(FaultKind.LEADER_CHANGE_IN_RUN, digests[(int)index - 1]);
             }
-            node.ownTime().onStamped(digests[(int)index - 1], stepNs, digests[(int)index]);
+            for (int i = (int)index; i <= lastIndex; i++)
+            {
+                node.ownTime().onStamped(digests[i - 1], i == index ? stepNs : 0, digests[i]);
+            }
         }
         else
         {

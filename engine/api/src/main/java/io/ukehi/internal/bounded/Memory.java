@@ -5,13 +5,14 @@ import java.lang.invoke.VarHandle;
 import java.lang.ref.Reference;
 import java.nio.ByteOrder;
 import java.util.Objects;
+import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.UnsafeApi;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The unchecked accesses to memory of rows and request keys. An Agrona buffer may lie on the heap or off it, so the JIT
+ * The unchecked accesses to memory of rows, keys and runs. An Agrona buffer may lie on the heap or off it, so the JIT
  * must assume that each of its accesses changes any field. Here the JIT knows which memory is meant.
  * <p>
  * A <b>block</b> is a buffer off the heap that Ukehi has allocated. Its offsets follow from Ukehi's own layouts, and
@@ -223,7 +224,7 @@ public final class Memory
         }
     }
 
-    /** Where a word of a block lies, for {@link #fetch}. */
+    /** Where a word of a block lies, for {@link #fetch(long[], int)}. */
     public static long addressOf(final UnsafeBuffer block, final int offset)
     {
         return addressIn(block, offset, Long.BYTES);
@@ -240,6 +241,21 @@ public final class Memory
         {
             sum += UnsafeApi.getLong(addresses[i]);
         }
+        return sum;
+    }
+
+    /** As {@link #fetch(long[], int)}, for each cache line in a range of any buffer. */
+    public static long fetch(final DirectBuffer buffer, final int offset, final int length)
+    {
+        buffer.boundsCheck(offset, length);
+        final byte[] array = buffer.byteArray();
+        final long address = buffer.addressOffset() + offset;
+        long sum = 0;
+        for (int at = 0; at < length; at += BitUtil.CACHE_LINE_LENGTH)
+        {
+            sum += UnsafeApi.getByte(array, address + at);
+        }
+        Reference.reachabilityFence(buffer);
         return sum;
     }
 

@@ -101,6 +101,28 @@ final class InMemoryCursor implements EntryCursor
     }
 
     @Override
+    public int peekAlike()
+    {
+        final int next = nextPayloadOffset() - HEADER_LENGTH;
+        final boolean isAlike = next < offset + length && type() == bytes.getInt(next + TYPE_OFFSET) &&
+            term() == bytes.getLong(next + TERM_OFFSET) && clusterTimeNs() == bytes.getLong(next + TIME_OFFSET) &&
+            index() + 1 == bytes.getLong(next + INDEX_OFFSET) && token() + 1 == bytes.getLong(next + TOKEN_OFFSET);
+        return isAlike ? bytes.getInt(next) - HEADER_LENGTH : UNLIKE;
+    }
+
+    @Override
+    public int nextPayloadOffset()
+    {
+        return frame() + BitUtil.align(bytes.getInt(frame), ALIGNMENT) + HEADER_LENGTH;
+    }
+
+    @Override
+    public void nextAlike()
+    {
+        next();
+    }
+
+    @Override
     public long index()
     {
         return bytes.getLong(frame() + INDEX_OFFSET);

@@ -282,6 +282,20 @@ public final class InMemoryLog extends FaultyLog
     }
 
     @Override
+    public long append(final int type, final long term, final long token, final long timeNs, final PayloadRun run)
+    {
+        final long index = append(type, term, token, timeNs, run.buffer(), run.offset(0), run.length(0));
+        for (int i = 1; index > 0 && i < run.count(); i++)
+        {
+            if (append(type, term, token + i, timeNs, run.buffer(), run.offset(i), run.length(i)) < 0)
+            {
+                run.limit(i);
+            }
+        }
+        return index;
+    }
+
+    /** Appends one entry. */
     public long append(
         final int type,
         final long term,

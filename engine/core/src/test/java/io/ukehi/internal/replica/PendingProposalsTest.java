@@ -31,7 +31,7 @@ class PendingProposalsTest
     /** A command whose correlation id is made of its index and term. */
     private void add(final long index, final long term)
     {
-        pending.add(index, term, SESSION, 100 * index + term, 8);
+        pending.add(index, term, SESSION, 100 * index + term, 1, 8);
     }
 
     private boolean apply(final long index, final long term)
@@ -125,12 +125,12 @@ class PendingProposalsTest
         {
             add(100 + i, 2);
         }
-        assertFalse(pending.hasRoom(8));
+        assertFalse(pending.hasRoom(1, 8));
         pending.putAside();
-        assertFalse(pending.hasRoom(8), "what is put aside is still in flight");
+        assertFalse(pending.hasRoom(1, 8), "what is put aside is still in flight");
         // The log was truncated to 10 meanwhile, and this node leads again: its no-op is entry 11.
         pending.onAppliedTo(11, 4, toSuperseded);
-        assertTrue(pending.hasRoom(8));
+        assertTrue(pending.hasRoom(1, 8));
         assertEquals(4, superseded.size());
         add(12, 4);
         assertTrue(apply(12, 4));
@@ -183,43 +183,43 @@ class PendingProposalsTest
             final PendingProposals some = new PendingProposals(capacity, 1000);
             for (int i = 0; i < capacity; i++)
             {
-                assertTrue(some.hasRoom(8));
-                some.add(i + 1, 1, SESSION, i, 8);
+                assertTrue(some.hasRoom(1, 8));
+                some.add(i + 1, 1, SESSION, i, 1, 8);
             }
-            assertFalse(some.hasRoom(8));
-            assertThrows(IllegalStateException.class, () -> some.add(1000, 1, SESSION, 0, 8));
+            assertFalse(some.hasRoom(1, 8));
+            assertThrows(IllegalStateException.class, () -> some.add(1000, 1, SESSION, 0, 1, 8));
             assertTrue(some.onApplied(1, 1, toSuperseded));
-            assertTrue(some.hasRoom(8));
+            assertTrue(some.hasRoom(1, 8));
         }
     }
 
     @Test
     void shouldBeFullAtItsBytesAndTakeOneCommandOfAnyLength()
     {
-        assertTrue(pending.hasRoom(5000), "a single command of any length is accepted");
-        pending.add(1, 1, SESSION, 1, 5000);
-        assertTrue(pending.isHalfFull());
-        assertFalse(pending.hasRoom(1));
+        assertTrue(pending.hasRoom(1, 5000), "a single command of any length is accepted");
+        pending.add(1, 1, SESSION, 1, 1, 5000);
+        assertTrue(pending.isHalfFull(0, 0));
+        assertFalse(pending.hasRoom(1, 1));
         assertTrue(apply(1, 1));
-        pending.add(2, 1, SESSION, 2, 499);
-        assertFalse(pending.isHalfFull());
-        assertTrue(pending.hasRoom(501));
-        assertFalse(pending.hasRoom(502));
-        pending.add(3, 1, SESSION, 3, 501);
-        assertFalse(pending.hasRoom(1));
+        pending.add(2, 1, SESSION, 2, 1, 499);
+        assertFalse(pending.isHalfFull(0, 0));
+        assertTrue(pending.hasRoom(1, 501));
+        assertFalse(pending.hasRoom(1, 502));
+        pending.add(3, 1, SESSION, 3, 1, 501);
+        assertFalse(pending.hasRoom(1, 1));
         pending.putAside();
-        assertFalse(pending.hasRoom(1), "what is put aside is still in flight");
+        assertFalse(pending.hasRoom(1, 1), "what is put aside is still in flight");
         pending.onAppliedTo(2, 1, toSuperseded);
-        assertTrue(pending.hasRoom(499));
-        assertFalse(pending.hasRoom(500));
+        assertTrue(pending.hasRoom(1, 499));
+        assertFalse(pending.hasRoom(1, 500));
         pending.onAppliedTo(2, 3, toSuperseded);
-        assertTrue(pending.hasRoom(1000));
-        pending.add(4, 3, SESSION, 4, 1000);
+        assertTrue(pending.hasRoom(1, 1000));
+        pending.add(4, 3, SESSION, 4, 1, 1000);
         pending.abandonTo(4, toAbandoned);
-        pending.add(5, 3, SESSION, 5, 1000);
+        pending.add(5, 3, SESSION, 5, 1, 1000);
         pending.abandon(toAbandoned);
-        assertTrue(pending.hasRoom(1000));
-        assertFalse(pending.isHalfFull());
+        assertTrue(pending.hasRoom(1, 1000));
+        assertFalse(pending.isHalfFull(0, 0));
     }
 
     @Test
@@ -253,7 +253,7 @@ class PendingProposalsTest
                 {
                     final long correlation = 1000 * next + term;
                     ends.put(correlation, "taken");
-                    some.add(next++, term, SESSION, correlation, 1 + (int)next % 5);
+                    some.add(next++, term, SESSION, correlation, 1, 1 + (int)next % 5);
                 }
                 // Of these some are committed, by this leader or by the next.
                 if (random.nextBoolean())

@@ -6,6 +6,7 @@ import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.InMemoryHardState;
 import io.ukehi.internal.raft.InMemoryLog;
+import io.ukehi.internal.raft.PayloadRun;
 import io.ukehi.internal.raft.RecordingSender;
 import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.snapshot.SnapshotStore;
@@ -16,6 +17,7 @@ import io.ukehi.statemachine.ClientIdentity;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.StateMachine;
+import java.util.SplittableRandom;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
@@ -280,6 +282,88 @@ class SessionGateTest
         assertEquals(SessionGate.DONE, propose(session, 1), "the client has said that it has the reply");
         assertEquals(List.of("reply 1: 1", "again 1: 1", "reply 2: 2", "again 2: 2"), told);
         assertEquals(2, counter.count);
+    }
+
+    @Test
+    void shouldAdmitTheSameCommandsOfARunAsOneByOne()
+    {
+        for (long seed = 1; seed <= 60; seed++)
+        {
+            assertEquals(
+                new SessionGateTest().admitted(seed, 1), new SessionGateTest().admitted(seed, 300), "seed " + seed);
+        }
+    }
+
+    /** Offers bursts under random limits. Returns the first refused sequence of each, and the refusal. */
+    private List<Long> admitted(final long seed, final int maxRunCount)
+    {
+        final SplittableRandom random = new SplittableRandom(seed);
+        limits = new SessionLimits(2, TIMEOUT, random.nextInt(1, 600), random.nextInt(1, 60_000),
+            random.nextInt(1, 12_000), 0, random.nextInt(1000, 80_000));
+        pendingLimit = random.nextInt(1, 1200);
+        pendingLength = random.nextInt(1, 50_000);
+        replyLength = 100;
+        lead();
+        final long session = open(ALICE);
+        final List<Long> results = new ArrayList<>();
+        for (int burst = 0; burst < 3; burst++)
+        {
+            long sequence = counter.count + 1;
+            final PayloadRun run = run(session, sequence, random.ints(300, 0, 40).toArray());
+            long result;
+            do
+            {
+                run.limit(maxRunCount);
+                result = replica.gate().propose(ALICE, EntryType.SESSION_COMMAND, run);
+                sequence += result > 0 ? run.count() : 0;
+            }
+            while (result > 0 && run.next(run.count()));
+            results.addAll(List.of(sequence, Math.min(0, result), (long)replica.pendingCount(), log.lastToken()));
+            pass(3);
+            assertEquals(0, replica.pendingCount());
+        }
+        replica.stop();
+        replica.free();
+        return results;
+    }
+
+    /** The payloads lie 64 bytes apart. */
+    private static PayloadRun run(final long sessionId, final long firstSequence, final int... lengths)
+    {
+        final UnsafeBuffer buffer = new UnsafeBuffer(new byte[64 * lengths.length]);
+        final PayloadRun run = new PayloadRun(lengths.length).of(buffer, 0, 0);
+        run.clear();
+        for (int i = 0; i < lengths.length; i++)
+        {
+            buffer.putBytes(64 * i, command(sessionId, firstSequence + i, firstSequence, lengths[i]).byteArray());
+            run.add(64 * i, 24 + lengths[i]);
+        }
+        return run;
+    }
+
+    @Test
+    void shouldTakeOnlyThePartOfARunThatTheLogHasRoomFor()
+    {
+        final PayloadRun run = run(open(ALICE), 1, 8, 8, 8);
+        final long tokenBefore = log.lastToken();
+        log.room(2);
+        assertTrue(replica.gate().propose(ALICE, EntryType.SESSION_COMMAND, run) > 0);
+        assertEquals(2, run.count());
+        run.next(2);
+        assertEquals(Refusal.BACK_PRESSURED.code, replica.gate().propose(ALICE, EntryType.SESSION_COMMAND, run));
+        log.ampleRoom();
+        assertTrue(replica.gate().propose(ALICE, EntryType.SESSION_COMMAND, run) > 0);
+        assertEquals(tokenBefore + 3, log.lastToken());
+        cycle();
+        assertEquals(List.of("reply 1: 1", "reply 2: 2", "reply 3: 3"), told);
+    }
+
+    @Test
+    void shouldAbandonEachCommandOfARun()
+    {
+        replica.gate().propose(ALICE, EntryType.SESSION_COMMAND, run(open(ALICE), 1, 8, 8, 8));
+        replica.stop();
+        assertEquals(List.of("abandoned 1", "abandoned 2", "abandoned 3"), told);
     }
 
     /** The gate drops repetitions, so this test bypasses it to append one. */

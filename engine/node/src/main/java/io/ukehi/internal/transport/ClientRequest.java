@@ -3,6 +3,7 @@ package io.ukehi.internal.transport;
 import io.ukehi.codecs.client.AdminOperation;
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.SourceKind;
+import io.ukehi.internal.raft.PayloadRun;
 import io.ukehi.internal.statemachine.SenderClaim;
 import org.agrona.DirectBuffer;
 
@@ -24,7 +25,7 @@ public final class ClientRequest
         /**
          * {@link #correlationId}, which is the command's number in its session, and the payload of the log entry in
          * {@link #buffer}: the session's id, the command's number, the first unanswered number and the
-         * bytes that its {@link #kind} calls for.
+         * bytes that its {@link #kind} calls for. Also {@link #run} and {@link #handledCount}.
          */
         COMMAND,
 
@@ -64,6 +65,13 @@ public final class ClientRequest
     public long sessionId;
     /** The value of a CommandKind, which this node may not know. */
     public int kind;
+    /**
+     * The payload of the command, and those that follow it in its message with the same kind and session, the next
+     * numbers, and the same first unanswered number.
+     */
+    public PayloadRun run;
+    /** The number of commands that the handler's result concerns. It is 1 unless the handler has accepted more. */
+    public int handledCount;
     /** Not checked. */
     public SenderClaim claim;
     public DirectBuffer buffer;
@@ -93,6 +101,13 @@ public final class ClientRequest
     public int endpointCount;
     /** Whether the client takes messages in parts, and Handover. */
     public boolean takesParts;
+
+    ClientRequest commands(final PayloadRun newRun)
+    {
+        run = newRun;
+        handledCount = 1;
+        return payload(run.buffer(), run.offset(0), run.length(0));
+    }
 
     ClientRequest payload(final DirectBuffer newBuffer, final int newOffset, final int newLength)
     {

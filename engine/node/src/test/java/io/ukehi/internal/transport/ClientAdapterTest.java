@@ -23,6 +23,8 @@ import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("compute")
 class ClientAdapterTest
@@ -187,6 +189,46 @@ class ClientAdapterTest
         adapter.nextCommand();
         offer(message);
         assertEquals(List.of("command 5 6", "command 5 7", "command 5 8"), recorder.heard);
+    }
+
+    /** The offsets are those of a record's kind, session, sequence and first unanswered sequence. */
+    @ParameterizedTest
+    @ValueSource(ints = {4, 8, 16, 24})
+    void shouldEndARunAtACommandThatDiffers(final int fieldOffset)
+    {
+        final byte[] message = bytes(messages.commands(5, 6, new byte[5][8]));
+        assertEquals(List.of(5), runsOf(message, 5));
+        message[message.length - 3 * 40 + fieldOffset]++;
+        assertEquals(List.of(2, 1, 2), runsOf(sealed(message), 5));
+    }
+
+    @Test
+    void shouldEndARunBeforeACommandThatIsTooLong()
+    {
+        adapter.commands.maxCommandLength = 8;
+        assertEquals(List.of(2, 1), runsOf(bytes(messages.commands(5, 6, new byte[8], new byte[8], new byte[9])), 5));
+    }
+
+    @Test
+    void shouldOfferTheRestOfARunThatWasHandledInPart()
+    {
+        assertEquals(List.of(5, 3, 1), runsOf(bytes(messages.commands(5, 6, new byte[5][8])), 2));
+        assertEquals(List.of("command 5 6", "command 5 8", "command 5 10"), recorder.heard);
+    }
+
+    /** The counts of the runs that a handler gets if it accepts at most so many commands at once. */
+    private List<Integer> runsOf(final byte[] message, final int maxHandled)
+    {
+        final List<Integer> counts = new ArrayList<>();
+        final ClientRequest request = adapter.read(new UnsafeBuffer(message), 0, message.length);
+        while (adapter.nextCommand())
+        {
+            recorder.onRequest(request);
+            counts.add(request.run.count());
+            request.run.limit(maxHandled);
+            request.handledCount = request.run.count();
+        }
+        return counts;
     }
 
     @Test

@@ -1,0 +1,305 @@
+package io.ukehi.internal.statemachine;
+
+import io.ukehi.codecs.entry.SessionOpenEntryEncoder;
+import io.ukehi.internal.log.LogHarness;
+import io.ukehi.internal.log.SegmentedLog;
+import io.ukehi.internal.raft.ClusterVersion;
+import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.raft.EntryType;
+import io.ukehi.internal.raft.KeyTerms;
+import io.ukehi.internal.storage.ScratchStorage;
+import io.ukehi.log.Durability;
+import io.ukehi.statemachine.CommandHeader;
+import io.ukehi.statemachine.Reply;
+import io.ukehi.statemachine.Services;
+import io.ukehi.statemachine.StateMachine;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/**
+ * Applies a random log entry by entry, and again in runs. Both members must see and tell the same. The log also has
+ * what a leader seldom or never writes, such as gaps, repetitions and commands beyond the limits.
+ */
+class RunStepsTest
+{
+    private static final int[] TYPES = {
+        EntryType.SESSION_COMMAND, EntryType.SESSION_COMMAND, EntryType.KEYED_COMMAND, EntryType.NEXT_NUMBER_COMMAND,
+        EntryType.COMMAND};
+
+    // The last byte of a command says what it does.
+    private static final int THROW = 0;
+    private static final int CLOSE = 1;
+    private static final int FILL_SNAPSHOT = 2;
+    private static final int ACTIONS = 60;
+
+    @Test
+    void shouldReachTheSameStateAndTellTheSameWhereverRunsEnd()
+    {
+        int inRuns = 0;
+        for (long seed = 1; seed <= 30; seed++)
+        {
+            inRuns += compare(seed);
+        }
+        assertTrue(inRuns > 1000, "only " + inRuns + " commands have continued a run");
+    }
+
+    /** For the hunt of planted faults. */
+    static void simulate(final long seed)
+    {
+        compare(seed);
+    }
+
+    /** Returns the number of commands that have continued a run. */
+    private static int compare(final long seed)
+    {
+        try (SegmentedLog log = SegmentedLog.open(
+            new ScratchStorage(), LogHarness.config(Durability.ASYNC).segmentLength(64 * 1024), () -> 0);
+            Member single = new Member(log);
+            Member inRuns = new Member(log))
+        {
+            new Writer(log, single, new SplittableRandom(seed)).write();
+            inRuns.catchUp();
+
+            assertEquals(0, single.continued);
+            assertIterableEquals(single.calls, inRuns.calls, "seed " + seed);
+            assertIterableEquals(single.told, inRuns.told, "seed " + seed);
+            assertEquals(
+                single.applier.sessions().memory().keptBytes(), inRuns.applier.sessions().memory().keptBytes());
+            return inRuns.continued;
+        }
+    }
+
+    /** Writes the log, and lets one member apply each entry at once. */
+    private static final class Writer
+    {
+        private final UnsafeBuffer payload = new UnsafeBuffer(new byte[512]);
+        private final SegmentedLog log;
+        private final Member member;
+        private final SplittableRandom random;
+        private long term = 1;
+        private long token;
+        private long timeNs = 1;
+
+        Writer(final SegmentedLog log, final Member member, final SplittableRandom random)
+        {
+            this.log = log;
+            this.member = member;
+            this.random = random;
+        }
+
+        void write()
+        {
+            append(EntryType.CONFIGURATION, Configuration.ofVoters(1).withProtocol(ClusterVersion.PRESENT)
+                .withHeapLimits(10, random.nextInt(4_000, 40_000)).withKeys(new KeyTerms(1 << 20, 1_000_000))
+                .encode(payload, 0));
+            final Sessions sessions = member.applier.sessions();
+            while (log.lastIndex() < 300)
+            {
+                if (sessions.count() < 2 || 0 == random.nextInt(8))
+                {
+                    open();
+                }
+                burst(sessions.at(random.nextInt(sessions.count())), TYPES[random.nextInt(TYPES.length)]);
+            }
+        }
+
+        private void open()
+        {
+            new SessionOpenEntryEncoder().wrap(payload, 0).clientId(log.lastIndex()).timeoutNs(3).sessionLimit(100)
+                .replyLimit(random.nextInt(4, 60)).replyBytesLimit(random.nextInt(1000, 20_000)).pushRetention(0);
+            final int length = SessionOpenEntryEncoder.BLOCK_LENGTH;
+            final int end = new SenderClaim("name" + random.nextInt(9), "", log.lastIndex(), 0).write(payload, length);
+            final boolean isNamed = random.nextBoolean();
+            append(isNamed ? EntryType.SENDER_OPEN : EntryType.SESSION_OPEN, isNamed ? end : length);
+        }
+
+        private void burst(final SessionState session, final int type)
+        {
+            long confirmed = session.lastSequence() + 1;
+            for (int left = random.nextInt(1, 30); left > 0; left--)
+            {
+                term += seldom();
+                token += seldom();
+                timeNs += seldom();
+                confirmed += 5 * seldom();
+                payload.putLong(0, session.id() + seldom(), LITTLE_ENDIAN);
+                payload.putLong(8, session.lastSequence() + 1 + seldom() - seldom(), LITTLE_ENDIAN);
+                payload.putLong(16, confirmed, LITTLE_ENDIAN);
+                payload.putByte(CommandLayout.BLOCK_LENGTH, (byte)(1 - seldom()));
+                payload.putByte(CommandLayout.KEY_OFFSET, (byte)random.nextInt());
+                final int length = 1 == seldom() ? random.nextInt(1, 16) : random.nextInt(27, 48);
+                payload.putByte(length - 1, (byte)random.nextInt(ACTIONS));
+                append(1 == seldom() ? TYPES[random.nextInt(TYPES.length)] : type, length);
+            }
+        }
+
+        private int seldom()
+        {
+            return 0 == random.nextInt(70) ? 1 : 0;
+        }
+
+        private void append(final int type, final int length)
+        {
+            assertTrue(log.append(type, term, ++token, timeNs, payload, 0, length) > 0);
+            member.catchUp();
+        }
+    }
+
+    private static final class Member implements StateMachine, AppliedListener, EntryWatcher, AutoCloseable
+    {
+        /** What the state machine and the checks have seen, and what the clients were told. */
+        private final List<List<Object>> calls = new ArrayList<>();
+        private final List<List<Object>> told = new ArrayList<>();
+        private final SegmentedLog log;
+        private final CommandApplier applier;
+        private Services services;
+        private boolean isSnapshotFull;
+        private int continued;
+
+        Member(final SegmentedLog log)
+        {
+            this.log = log;
+            applier = new CommandApplier(log, this, this, 1024);
+            applier.watchBy(this);
+            applier.start();
+            applier.frozen(true);
+        }
+
+        void catchUp()
+        {
+            while (applier.appliedIndex() < log.lastIndex())
+            {
+                isSnapshotFull = false;
+                applier.apply(log.lastIndex(), 1000);
+                if (null != applier.undecidedFailure())
+                {
+                    calls.add(List.of("paused", applier.appliedIndex()));
+                    applier.onFailureDecided();
+                }
+            }
+        }
+
+        @Override
+        public void onStart(final Services ofEngine)
+        {
+            services = ofEngine;
+        }
+
+        @Override
+        public void onCommand(
+            final CommandHeader header, final DirectBuffer buffer, final int at, final int length, final Reply reply)
+        {
+            calls.add(List.of("command", header.index(), header.term(), header.fencingToken(), header.clusterTimeNs(),
+                header.sessionId(), header.correlationId(), length, isSnapshotFull));
+            final int action = buffer.getByte(at + length - 1);
+            if (THROW == action)
+            {
+                throw new IllegalArgumentException("this command fails");
+            }
+            if (CLOSE == action)
+            {
+                services.close(header.sessionId());
+            }
+            isSnapshotFull = FILL_SNAPSHOT == action;
+            reply.put(new byte[10 * action]);
+        }
+
+        @Override
+        public boolean undoCallback()
+        {
+            return true;
+        }
+
+        @Override
+        public boolean isAppliedDuringSnapshot()
+        {
+            return !isSnapshotFull;
+        }
+
+        @Override
+        public void onNewTerm(final CommandHeader header)
+        {
+            calls.add(List.of("term", header.index()));
+        }
+
+        @Override
+        public void onSessionClosed(final long sessionId, final long clusterTimeNs)
+        {
+            calls.add(List.of("closed", sessionId));
+        }
+
+        @Override
+        public void onEntry(final long index)
+        {
+            calls.add(List.of("entry", index, applier.engineDigest()));
+        }
+
+        @Override
+        public void onApplied(final EntryHeader header, final DirectBuffer reply, final int offset, final int length)
+        {
+            calls.add(List.of("applied", header.index(), length));
+        }
+
+        @Override
+        public void onReplies(final SessionState session, final long first, final int count)
+        {
+            continued += count - 1;
+            for (int i = 0; i < count; i++)
+            {
+                told.add(List.of("reply", session.id(), first + i, session.verdict(first + i),
+                    session.replyIndex(first) + i, session.replyToken(first) + i, session.replyLength(first + i)));
+            }
+        }
+
+        @Override
+        public void onRepeated(final SessionState session, final long sequence)
+        {
+            told.add(List.of("again", session.id(), sequence, session.verdict(sequence)));
+        }
+
+        @Override
+        public void onNotTaken(final SessionState session, final long sequence)
+        {
+            told.add(List.of("not taken", session.id(), sequence));
+        }
+
+        @Override
+        public void onShutOut(final SessionState session)
+        {
+            told.add(List.of("shut out", session.id(), session.lastSequence()));
+        }
+
+        @Override
+        public void onMalformed(final long index, final long term, final int payloadLength)
+        {
+            calls.add(List.of("malformed", index));
+        }
+
+        @Override
+        public void onTimers()
+        {
+        }
+
+        @Override
+        public void onReported(final Throwable problem)
+        {
+            throw new AssertionError(problem);
+        }
+
+        @Override
+        public void close()
+        {
+            applier.stop();
+            applier.free();
+        }
+    }
+}
