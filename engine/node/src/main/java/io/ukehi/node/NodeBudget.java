@@ -49,8 +49,8 @@ final class NodeBudget
     /** Each reader of a snapshot has up to three buffers for a record, and the other sources share three. */
     private static final int SOURCE_BUFFERS = 3 * (BackupStream.LIMIT + 1);
 
-    /** The tables of commands in flight, of skipped commands, of topics, and of senders' names. */
-    private static final long TABLES_LENGTH = 14 * MIB;
+    /** The tables of skipped commands, of topics, and of senders' names. */
+    private static final long TABLES_LENGTH = 47 * MIB / 4;
 
     /** A subscription with the longest filter. */
     private static final long SUBSCRIPTION_LENGTH = 9 * 1024;
@@ -189,11 +189,12 @@ final class NodeBudget
         return Math.max(context.maxCommandLength(), context.maxReplyLength());
     }
 
-    /** The heap that the settings decide: messages for snapshots, subscriptions, and queries that wait. */
+    /** The heap that the settings decide: messages for snapshots, subscriptions, and requests that wait. */
     private long fixedHeapLength()
     {
         return 2L * context.pushRetention() + Streams.LIMIT * SUBSCRIPTION_LENGTH +
-            ClientFrontendConfig.HELD_QUERIES_LENGTH + (long)SOURCE_BUFFERS * longestMessage() + TABLES_LENGTH;
+            ClientFrontendConfig.HELD_QUERIES_LENGTH + (long)SOURCE_BUFFERS * longestMessage() + TABLES_LENGTH +
+            ReplicaLimits.pendingHeapLength(context.pendingLimit());
     }
 
     /** The rings of the kept replies have some slack, and a snapshot copies them. */

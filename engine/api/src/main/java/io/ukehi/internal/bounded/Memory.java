@@ -17,7 +17,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>
  * A <b>block</b> is a buffer off the heap that Ukehi has allocated. Its offsets follow from Ukehi's own layouts, and
  * are checked only if assertions are on, as in the tests and the simulator. Arrays and other buffers are always
- * checked. The loops have forms that the JIT does not prepare for long runs, which would cost more than they do.
+ * checked. The loops have forms that the JIT does not prepare for long ranges, which would cost more than they do.
  */
 public final class Memory
 {

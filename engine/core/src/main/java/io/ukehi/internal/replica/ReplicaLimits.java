@@ -3,6 +3,7 @@ package io.ukehi.internal.replica;
 import io.ukehi.fencing.FencingToken;
 import io.ukehi.internal.checks.CheckPolicy;
 import io.ukehi.internal.raft.Configuration;
+import org.agrona.BitUtil;
 
 /**
  * Limits of a replica.
@@ -86,5 +87,11 @@ public record ReplicaLimits(
     {
         return new ReplicaLimits(applyLimit, pendingLimit, maxReplyLength, maxTokenSequence, sessions,
             readQueueLength, pendingLength, timerLimit, value);
+    }
+
+    /** Bytes of heap for the table of so many commands in flight. */
+    public static long pendingHeapLength(final int pendingLimit)
+    {
+        return (long)PendingProposals.SLOT_LENGTH * BitUtil.findNextPositivePowerOfTwo(pendingLimit);
     }
 }

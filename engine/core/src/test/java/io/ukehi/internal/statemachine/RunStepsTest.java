@@ -39,6 +39,7 @@ class RunStepsTest
     private static final int THROW = 0;
     private static final int CLOSE = 1;
     private static final int FILL_SNAPSHOT = 2;
+    private static final int WRAP_REPLY = 3;
     private static final int ACTIONS = 60;
 
     @Test
@@ -210,7 +211,11 @@ class RunStepsTest
                 services.close(header.sessionId());
             }
             isSnapshotFull = FILL_SNAPSHOT == action;
-            reply.put(new byte[10 * action]);
+            if (WRAP_REPLY == action)
+            {
+                reply.buffer(0).wrap(new byte[1024]);
+            }
+            reply.put(new UnsafeBuffer(new byte[10 * action]), 0, 10 * action);
         }
 
         @Override

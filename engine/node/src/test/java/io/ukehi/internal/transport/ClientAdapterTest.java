@@ -2,6 +2,8 @@ package io.ukehi.internal.transport;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.codecs.client.AdminOperation;
 import io.ukehi.codecs.client.AdminRequestEncoder;
@@ -214,6 +216,18 @@ class ClientAdapterTest
     {
         assertEquals(List.of(5, 3, 1), runsOf(bytes(messages.commands(5, 6, new byte[5][8])), 2));
         assertEquals(List.of("command 5 6", "command 5 8", "command 5 10"), recorder.heard);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-1, 23, 1000})
+    void shouldDropTheRestOfAMessageWhoseLengthsChangeAfterItsCheck(final int length)
+    {
+        final UnsafeBuffer message = new UnsafeBuffer(bytes(messages.commands(5, 6, new byte[3][8])));
+        final ClientRequest request = adapter.read(message, 0, message.capacity());
+        message.putInt(message.capacity() - 2 * 40, length, ByteOrder.LITTLE_ENDIAN);
+        assertTrue(adapter.nextCommand());
+        assertEquals(1, request.run.count());
+        assertFalse(adapter.nextCommand());
     }
 
     /** The counts of the runs that a handler gets if it accepts at most so many commands at once. */
