@@ -15,6 +15,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Says what an upgrade of Aeron or Agrona has broken that the compiler cannot see. */
@@ -90,6 +92,16 @@ class AeronPartTest
             assertEquals(Relocator.moved(((Member)part.find()).getDeclaringClass().getName()),
                 found.getDeclaringClass().getName());
         }
+    }
+
+    @Test
+    void shouldDoWithoutTheSendMethodWhenItIsMissingOrDiffers()
+    {
+        final AeronPart missing = AeronInternals.hasExecutor() ? AeronPart.RESOURCE_QUEUE : AeronPart.EXECUTOR_IDLE;
+
+        assertNotNull(PublicationSender.INSTANCE);
+        assertNull(PublicationSender.find(missing));
+        assertNull(PublicationSender.find(AeronPart.SCAN_IMAGE));
     }
 
     @Test

@@ -18,6 +18,8 @@ final class ReadPace
     private long lastReadNs;
     private long nextReadNs;
     private boolean isWatched;
+    /** Whether the last read has found a datagram. */
+    private boolean mayHaveMore;
 
     /**
      * @param silenceShift  the part of its silence after which a socket is read again: 10 for 1/1024.
@@ -46,6 +48,7 @@ final class ReadPace
     void onRead(final long nowNs, final boolean isFound)
     {
         lastReadNs = nowNs;
+        mayHaveMore = isFound;
         if (isWatched)
         {
             nextReadNs = nowNs + WATCHED_INTERVAL_NS;
@@ -67,10 +70,13 @@ final class ReadPace
         nextReadNs = lastReadNs;
     }
 
-    /** A datagram is expected soon, so the next read comes at the latest this long after the last one. */
+    /**
+     * A datagram is expected soon, so the next read comes at the latest this long after the last one. That holds for a
+     * watched socket only until it is empty, because the watcher announces just one datagram in each duty cycle.
+     */
     void hurry(final long intervalNs)
     {
-        if (!isWatched && nextReadNs - lastReadNs > intervalNs)
+        if ((!isWatched || mayHaveMore) && nextReadNs - lastReadNs > intervalNs)
         {
             nextReadNs = lastReadNs + intervalNs;
         }

@@ -48,7 +48,7 @@ public final class ReceiveEndpoint extends ReceiveChannelEndpoint
     private static final int MAX_DATAGRAMS = 64;
     private static final int DATAGRAMS_PER_IMAGE = 4;
 
-    /** So many streams get as long a socket buffer as a far one. */
+    /** So many streams get as long a socket buffer as a far or a fast one. */
     private static final int MANY_IMAGES = 32;
     /** A flood must not take much of a cycle. */
     private static final int MAX_DROPPED_READS = 8;
@@ -69,8 +69,7 @@ public final class ReceiveEndpoint extends ReceiveChannelEndpoint
     private final RttMeasurementFlyweight measurement = new RttMeasurementFlyweight();
     /** A user who sets Aeron's delay for requests has a network that reorders datagrams. */
     private final boolean isAskingAtOnce = null == System.getProperty(Configuration.NAK_UNICAST_DELAY_PROP_NAME);
-    /** Length of the socket's buffer; 0 until a far stream or many streams need it. */
-    private int bufferLength;
+    private final ReceiveBuffer socketBuffer = new ReceiveBuffer(this::extendBuffer);
     /** Whether one read may return several datagrams. */
     private boolean isJoining;
     private int imageCount;
@@ -259,10 +258,10 @@ public final class ReceiveEndpoint extends ReceiveChannelEndpoint
         final int windowLength,
         final short flags)
     {
-        final StreamWindow far = sockets.farStream(sessionId, streamId);
-        if (null != far)
+        final StreamWindow window = sockets.windows.get(StreamKey.of(sessionId, streamId));
+        if (null != window)
         {
-            far.onSocket(controlAddresses, 0 == bufferLength ? extendBuffer() : bufferLength);
+            window.onSocket(controlAddresses, socketBuffer);
         }
         final long position = (long)termId << Integer.SIZE | termOffset;
         if (!sockets.onStatusMessage(sessionId, streamId, position, windowLength, flags, clock.nanoTime()))
@@ -300,14 +299,13 @@ public final class ReceiveEndpoint extends ReceiveChannelEndpoint
                     second.channel.setOption(StandardSocketOptions.SO_RCVBUF, StreamWindow.MAX_LENGTH);
                 }
             }
-            bufferLength = receiveDatagramChannel.getOption(StandardSocketOptions.SO_RCVBUF);
+            return receiveDatagramChannel.getOption(StandardSocketOptions.SO_RCVBUF);
         }
         catch (final IOException ignore)
         {
             // Some systems refuse a length above their limit, and the buffer stays as it is.
-            bufferLength = socketRcvbufLength();
+            return socketRcvbufLength();
         }
-        return bufferLength;
     }
 
     /** Receiver's thread. */
@@ -495,9 +493,9 @@ public final class ReceiveEndpoint extends ReceiveChannelEndpoint
     {
         super.incRefImages();
         imageCount++;
-        if (MANY_IMAGES == imageCount && 0 == bufferLength)
+        if (MANY_IMAGES == imageCount)
         {
-            extendBuffer();
+            socketBuffer.extend();
         }
     }
 

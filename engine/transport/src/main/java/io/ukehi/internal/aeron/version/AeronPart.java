@@ -12,6 +12,7 @@ public enum AeronPart
 {
     SENDER_PROXY("driver.MediaDriver$Context#senderProxy", Use.SEND_ALONE),
     SENDER("driver.SenderProxy#sender", Use.SEND_ALONE),
+    SEND("driver.NetworkPublication#send/1", Use.SEND_ALONE),
 
     LOG_BUFFERS("Image#logBuffers", Use.END_STREAM),
     CONDUCTOR_PROXY("driver.MediaDriver$Context#driverConductorProxy", Use.END_STREAM),

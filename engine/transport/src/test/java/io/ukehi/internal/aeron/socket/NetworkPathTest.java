@@ -413,6 +413,44 @@ class NetworkPathTest
         assertEquals(0, inFlight.size());
     }
 
+    /** The bytes that the sender may send to a receiver that has read everything. */
+    private int roomOfSender() throws IOException
+    {
+        int length = 0;
+        for (int i = 0; i < 20; i++)
+        {
+            offer(16_000);
+            sender.run();
+            final List<byte[]> sent = relay.take();
+            length += sent.stream().mapToInt(datagram -> datagram.length - overhead()).sum();
+            relay.deliver(sent);
+            receiver.run();
+        }
+        deliveryMs();
+        return length;
+    }
+
+    @Test
+    void shouldWidenTheWindowOfAFastStreamUntilItLosesADatagram() throws IOException
+    {
+        final int narrow = 128 * 1024 + MTU;
+        launch(true, true);
+        assumeTrue(relay.bufferLength() >= TERM_LENGTH, "needs a higher net.core.rmem_max");
+        connect(relay.port(), MTU);
+        assertTrue(roomOfSender() <= narrow);
+        // The second measurement of the round trip shows that the stream is near.
+        nowNs += 100 * MS;
+        roomOfSender();
+        roomOfSender();
+        assertTrue(roomOfSender() > narrow);
+
+        loseTheLastDatagram(64);
+        deliveryMs();
+        // The sender uses up the room that it has got before.
+        roomOfSender();
+        assertTrue(roomOfSender() <= narrow);
+    }
+
     @Test
     void shouldGoOnAskingWhenRepetitionsAreLost() throws IOException
     {

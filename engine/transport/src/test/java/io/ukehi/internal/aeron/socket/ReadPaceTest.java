@@ -44,4 +44,18 @@ class ReadPaceTest
         pace.hurry(400);
         assertTrue(pace.isDue(START_NS + 1_000_300));
     }
+
+    @Test
+    void shouldHurryAWatchedSocketOnlyUntilItIsEmpty()
+    {
+        final ReadPace watched = new ReadPace(4, 200, 0);
+        watched.watch();
+        watched.onRead(0, true);
+        assertFalse(watched.isDue(10));
+        watched.hurry(10);
+        assertTrue(watched.isDue(10));
+        watched.onRead(10, false);
+        watched.hurry(10);
+        assertFalse(watched.isDue(1000));
+    }
 }

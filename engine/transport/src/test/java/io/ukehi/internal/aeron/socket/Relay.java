@@ -33,6 +33,11 @@ final class Relay implements AutoCloseable
         return ((InetSocketAddress)channel.getLocalAddress()).getPort();
     }
 
+    int bufferLength() throws IOException
+    {
+        return channel.getOption(StandardSocketOptions.SO_RCVBUF);
+    }
+
     /** From now on, datagrams that were sent together arrive as one. Returns false if the system cannot do that. */
     boolean join()
     {

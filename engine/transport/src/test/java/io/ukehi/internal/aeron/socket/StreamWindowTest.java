@@ -20,6 +20,7 @@ class StreamWindowTest
 
     private final DriverSockets sockets = new DriverSockets();
     private final StreamWindow window = new StreamWindow(sockets, 1, NEAR, 8 * MIB, MTU);
+    private final ReceiveBuffer buffer = new ReceiveBuffer(() -> 4 * MIB);
     /** The sender's limit in each millisecond of the last round trip. */
     private final ArrayDeque<Long> limits = new ArrayDeque<>();
     private long nowNs = 1;
@@ -43,16 +44,134 @@ class StreamWindowTest
                 window.onRttMeasurementSent(nowNs);
                 window.onRttMeasurement(nowNs, roundTripMs * MS, null);
             }
-            final long outcome = window.onTrackRebuild(nowNs, position, toldPosition, position, 0, 0, false);
-            final int length = CongestionControl.receiverWindowLength(outcome);
-            if (CongestionControl.shouldForceStatusMessage(outcome) || length != toldLength ||
-                position > toldPosition + CongestionControl.threshold(length))
-            {
-                longestStep = Math.max(longestStep, position + length - toldPosition - toldLength);
-                toldPosition = position;
-                toldLength = length;
-            }
+            track(false);
         }
+    }
+
+    /** Does what Aeron does in a cycle. Returns whether it sends a status message. */
+    private boolean track(final boolean hasGap)
+    {
+        final long outcome = window.onTrackRebuild(nowNs, position, toldPosition, position, 0, 0, hasGap);
+        final int length = CongestionControl.receiverWindowLength(outcome);
+        final boolean isTold = CongestionControl.shouldForceStatusMessage(outcome) || length != toldLength ||
+            position > toldPosition + CongestionControl.threshold(length);
+        if (isTold)
+        {
+            longestStep = Math.max(longestStep, position + length - toldPosition - toldLength);
+            toldPosition = position;
+            toldLength = length;
+        }
+        return isTold;
+    }
+
+    private void widen()
+    {
+        window.onSocket(null, buffer);
+        run(1, 200);
+        assertEquals(MIB, toldLength);
+    }
+
+    /** Loses a datagram, and returns the MiB that arrive until the window widens again. */
+    private long pauseAfterLoss()
+    {
+        final long lostPosition = position;
+        track(true);
+        while (NEAR == toldLength && position - lostPosition < 2000L * MIB)
+        {
+            run(1, 1);
+        }
+        return (position - lostPosition) / MIB;
+    }
+
+    @Test
+    void shouldStayNarrowForLongerWhenTheWideWindowKeepsLosingData()
+    {
+        widen();
+        for (final int expected : new int[]{32, 64, 128, 256, 512, 1024, 1024})
+        {
+            assertEquals(expected, pauseAfterLoss());
+        }
+        run(1, 2000);
+        assertEquals(32, pauseAfterLoss(), "a rare loss");
+    }
+
+    @Test
+    void shouldStayNarrowOnALossyLink()
+    {
+        widen();
+        for (int i = 0; i < 100; i++)
+        {
+            track(true);
+            run(1, 50);
+            assertEquals(NEAR, toldLength);
+        }
+        assertEquals(32, pauseAfterLoss());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0,131072", "1250,131072", "12500,262144", "125000,1048576"})
+    void shouldNarrowWhenTheStreamSlowsDown(final int lengthPerMs, final int expected)
+    {
+        widen();
+        for (int i = 0; i < 500; i++)
+        {
+            nowNs += MS;
+            position += lengthPerMs;
+            track(false);
+        }
+        assertEquals(expected, toldLength);
+    }
+
+    @Test
+    void shouldShareTheSocketWithTheStreamsThatCanWiden()
+    {
+        widen();
+        final ArrayDeque<StreamWindow> others = new ArrayDeque<>();
+        for (int i = 0; i < 100; i++)
+        {
+            others.add(new StreamWindow(sockets, 2 + i, NEAR, i < 7 ? MIB : 2 * NEAR, MTU));
+            others.getLast().onSocket(null, buffer);
+            others.getLast().onSocket(null, buffer);
+        }
+        run(1, 10);
+        assertEquals(MIB / 4, toldLength);
+        others.forEach(StreamWindow::close);
+        run(1, 10);
+        assertEquals(MIB, toldLength);
+    }
+
+    @Test
+    void shouldNarrowBeforeItsOwnQueueMakesAStreamSeemFar()
+    {
+        widen();
+        run(8, 1000);
+        assertEquals(NEAR, toldLength);
+        assertTrue(sockets.farStreams.isEmpty());
+    }
+
+    @Test
+    void shouldTellASenderOfProgressBeforeItsSocketIsEmpty()
+    {
+        widen();
+        position += NEAR / 2;
+        assertFalse(track(false));
+        position += NEAR / 2;
+        assertTrue(track(false));
+    }
+
+    @Test
+    void shouldRepeatAStatusMessageWhenTheSenderStopsAtTheEndOfTheFormerWideWindow()
+    {
+        widen();
+        track(true);
+        for (int i = 0; i < 4; i++)
+        {
+            position += MIB / 4;
+            assertTrue(track(false));
+        }
+        assertFalse(track(false));
+        nowNs += MS;
+        assertTrue(track(false));
     }
 
     private long lengthPerRoundTrip(final int roundTripMs)
@@ -63,10 +182,10 @@ class StreamWindowTest
     }
 
     @ParameterizedTest
-    @CsvSource({"1,4194304,131072", "8,4194304,1000000", "160,4194304,4194304", "160,212992,212992"})
+    @CsvSource({"1,212992,131072", "8,4194304,1000000", "160,4194304,4194304", "160,212992,212992"})
     void shouldSendWhatDistanceAndSocketAllow(final int roundTripMs, final int socketLength, final int expected)
     {
-        window.onSocket(null, socketLength);
+        window.onSocket(null, new ReceiveBuffer(() -> socketLength));
         run(roundTripMs, 4000);
         assertEquals(expected, lengthPerRoundTrip(roundTripMs), expected / 5.0);
         assertTrue(toldLength <= expected, "the window " + toldLength);
@@ -76,7 +195,7 @@ class StreamWindowTest
     @Test
     void shouldShrinkWhenAQueueOverflowsButNotForALittleLoss()
     {
-        window.onSocket(null, 4 * MIB);
+        window.onSocket(null, buffer);
         run(100, 4000);
         window.onData(1, 0, MTU);
         window.onData(1, 20 * MTU, MTU);
