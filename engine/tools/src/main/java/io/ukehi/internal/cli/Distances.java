@@ -19,6 +19,8 @@ final class Distances
     private static final int TIMEOUT_MS = 1000;
     private static final double NS_PER_MS = 1e6;
     private static final String BUFFERS = "socket buffers";
+    private static final String REMEDY =
+        ": set net.core.rmem_max=" + StreamWindow.MAX_LENGTH + " with sysctl and in /etc/sysctl.d";
 
     private Distances()
     {
@@ -82,13 +84,14 @@ final class Distances
     static Finding buffers(final int length, final long roundTripNs)
     {
         final String detail = "a socket may buffer " + length / 1024 + " KiB";
+        final boolean isEnough = length >= StreamWindow.MAX_LENGTH;
         if (roundTripNs < StreamWindow.FAR_NS)
         {
-            return Finding.ok(BUFFERS, detail);
+            return isEnough ? Finding.ok(BUFFERS, detail) : Finding.warning(
+                BUFFERS, detail + ", which holds back the flow-control window and so the highest rate" + REMEDY);
         }
         final String rate = detail + String.format(
             Locale.ROOT, ", which allows up to %.1f MB/s from the farthest member", 1e3 * length / roundTripNs);
-        return length >= StreamWindow.MAX_LENGTH ? Finding.ok(BUFFERS, rate) : Finding.warning(
-            BUFFERS, rate + ": set net.core.rmem_max=" + StreamWindow.MAX_LENGTH + " with sysctl and in /etc/sysctl.d");
+        return isEnough ? Finding.ok(BUFFERS, rate) : Finding.warning(BUFFERS, rate + REMEDY);
     }
 }

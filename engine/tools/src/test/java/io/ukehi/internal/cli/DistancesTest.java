@@ -10,9 +10,17 @@ class DistancesTest
     private static final long MS = 1_000_000;
 
     @Test
-    void shouldWarnOfASmallBufferOnlyWithAFarMember()
+    void shouldWarnWhenASmallBufferHoldsBackTheWindow()
     {
-        assertEquals(Finding.Level.OK, Distances.buffers(212_992, MS).level());
+        assertEquals(Finding.Level.OK, Distances.buffers(4 << 20, MS).level());
+        final Finding small = Distances.buffers(212_992, MS);
+        assertEquals(Finding.Level.WARNING, small.level());
+        assertTrue(small.detail().matches(".*208 KiB.*window.*rmem_max=4194304.*"), small::detail);
+    }
+
+    @Test
+    void shouldSayWhatRateASmallBufferAllowsWithAFarMember()
+    {
         assertEquals(Finding.Level.OK, Distances.buffers(4 << 20, 100 * MS).level());
         final Finding small = Distances.buffers(212_992, 100 * MS);
         assertEquals(Finding.Level.WARNING, small.level());
