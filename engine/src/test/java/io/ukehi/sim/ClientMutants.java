@@ -36,7 +36,7 @@ final class ClientMutants
                 "place(query, query.before);", "place(query, null);"),
             new Mutant("a future's query waits only for a command that has failed", 111,
                 "internal/client/calls/AsyncCalls",
-                "before : lastOpenBefore(before);", "before : null;"),
+                "before : commands.lastBefore(before);", "before : null;"),
             new Mutant("a future's number is sent after one that has failed unsent", 112,
                 "internal/client/calls/NumberedCalls",
                 "(missing.isEmpty() || missing.first() >= number)", "true"),

@@ -2,27 +2,39 @@ package io.ukehi.internal.client.calls;
 
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 
 /**
  * Hands the calls and subscriptions of any thread to the thread of an {@code AsyncClient}. It limits the calls in
  * flight, and takes nothing after the client was closed. Thread-safe.
+ * <p>
+ * The callbacks free room without the lock, so that they and the callers do not put each other to sleep. No caller
+ * misses that room: it sets {@link #isAwaited} and then reads {@link #freed}, while {@link #free} changes the latter
+ * and then reads the former. So one of them sees the other, and the caller has the lock until it waits.
  */
 public final class Admission
 {
     private static final long MAX_BYTES = 32 * 1024 * 1024;
+    /** Above all bytes in flight: twice their limit, and one array of any length. */
+    private static final long ONE_CALL = 1L << Integer.SIZE;
 
     final Queue<AsyncCall<?>> calls = new ConcurrentLinkedQueue<>();
     final Queue<MessageFeed> feeds = new ConcurrentLinkedQueue<>();
     final NumberedCalls numbered = new NumberedCalls();
 
     final Exceptions exceptions;
-    private final int maxCount;
+    final int maxCount;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition hasRoom = lock.newCondition();
+    /** The room that the next two fields still include: {@link #ONE_CALL} and the length for each ended call. */
+    private final AtomicLong freed = new AtomicLong();
     private int count;
     private long bytes;
+    /** Whether a caller may wait for a signal. Only the holder of the lock changes it. */
+    private volatile boolean isAwaited;
     private volatile boolean isClosed;
     private volatile Throwable abortCause;
 
@@ -38,12 +50,13 @@ public final class Admission
      * @param isCallback whether the caller is a thread of the client. These make the room, so they cannot wait for it.
      * @return null, or else why the call is not taken.
      */
-    RuntimeException admit(final AsyncCall<?> call, final boolean isCallback)
+    RuntimeException admit(final AsyncCall<?> call, final BooleanSupplier isCallback)
     {
         lock.lock();
         try
         {
-            final RuntimeException refusal = awaitRoom(call.rules.timeoutNs, isCallback);
+            final RuntimeException refusal =
+                isClosed || isFull(1) ? awaitRoom(call.rules.timeoutNs, isCallback.getAsBoolean()) : null;
             if (null == refusal)
             {
                 calls.add(call);
@@ -66,7 +79,7 @@ public final class Admission
     {
         final int factor = isCallback ? 2 : 1;
         long leftNs = isCallback ? 0 : waitNs;
-        while (!isClosed && (count >= factor * maxCount || bytes >= factor * MAX_BYTES))
+        while (!isClosed && isFull(factor))
         {
             if (leftNs <= 0)
             {
@@ -76,7 +89,8 @@ public final class Admission
             }
             try
             {
-                leftNs = hasRoom.awaitNanos(leftNs);
+                isAwaited = true;
+                leftNs = 0 == freed.get() ? hasRoom.awaitNanos(leftNs) : leftNs;
             }
             catch (final InterruptedException ex)
             {
@@ -85,6 +99,23 @@ public final class Admission
             }
         }
         return isClosed ? closed() : null;
+    }
+
+    /** Collects the freed room only when it is needed, because another thread keeps writing that field. */
+    private boolean isFull(final int factor)
+    {
+        if (isAtLimit(factor))
+        {
+            final long room = freed.getAndSet(0);
+            count -= (int)(room / ONE_CALL);
+            bytes -= room % ONE_CALL;
+        }
+        return isAtLimit(factor);
+    }
+
+    private boolean isAtLimit(final int factor)
+    {
+        return count >= factor * maxCount || bytes >= factor * MAX_BYTES;
     }
 
     /** Takes a subscription. Returns false if the client is closed. */
@@ -104,11 +135,14 @@ public final class Admission
     /** A call with this length is no longer in flight. */
     public void free(final int length)
     {
-        lock.lock();
-        count--;
-        bytes -= length;
-        hasRoom.signalAll();
-        lock.unlock();
+        freed.addAndGet(ONE_CALL + length);
+        if (isAwaited)
+        {
+            lock.lock();
+            isAwaited = false;
+            hasRoom.signalAll();
+            lock.unlock();
+        }
     }
 
     void close()

@@ -50,6 +50,8 @@ abstract sealed class AsyncCall<T>
         final Function<Ended, T> result;
         /** Null while no query waits for this command. */
         List<Query<?>> waitingQueries;
+        /** Whether the session is taking it. If an error comes meanwhile, the session may still send it. */
+        boolean isBeingOffered;
         /** Whether its future is complete, and the callbacks have returned. */
         volatile boolean isHandled;
 

@@ -4,12 +4,25 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The calls that the client's thread has taken and not ended. An error may come while a call moves from one queue to
- * the next, so only this list is sure to have it. Adding and removing allocate nothing, and cannot fail.
+ * Calls that the client's thread has taken and not ended, in their order. An error may come while a call moves from one
+ * queue to the next, so only such a list is sure to have it. Adding and removing allocate nothing, and cannot fail.
  */
 final class OpenCalls
 {
+    private AsyncCall<?> oldest;
     private AsyncCall<?> newest;
+
+    /** Null if there is no call. */
+    AsyncCall<?> oldest()
+    {
+        return oldest;
+    }
+
+    /** Null if there is no call. */
+    AsyncCall<?> newest()
+    {
+        return newest;
+    }
 
     void add(final AsyncCall<?> call)
     {
@@ -17,6 +30,10 @@ final class OpenCalls
         if (null != newest)
         {
             newest.newer = call;
+        }
+        else
+        {
+            oldest = call;
         }
         newest = call;
     }
@@ -26,6 +43,10 @@ final class OpenCalls
         if (null != call.older)
         {
             call.older.newer = call.newer;
+        }
+        else
+        {
+            oldest = call.newer;
         }
         if (null != call.newer)
         {
@@ -43,10 +64,10 @@ final class OpenCalls
     List<AsyncCall<?>> list()
     {
         final List<AsyncCall<?>> calls = new ArrayList<>();
-        for (AsyncCall<?> call = newest; null != call; call = call.older)
+        for (AsyncCall<?> call = oldest; null != call; call = call.newer)
         {
             calls.add(call);
         }
-        return calls.reversed();
+        return calls;
     }
 }

@@ -30,6 +30,7 @@ public final class Submitter
     private final ClientSettings settings;
     private final Admission admission;
     private final Runner runner;
+    private final BooleanSupplier isCallback;
     private final PerThread<AsyncCall.Caller> callers = new PerThread<>(this::newCaller);
     /** Keeps each caller for as long as both its thread and this client live. */
     private final Map<Thread, AsyncCall.Caller> keptCallers = Collections.synchronizedMap(new WeakHashMap<>());
@@ -46,6 +47,7 @@ public final class Submitter
         this.settings = settings;
         admission = new Admission(settings.maxOutstanding(), exceptions);
         runner = start.apply(admission);
+        isCallback = runner::isOwnThread;
     }
 
     /** @param timeout the call's own; null for the message timeout. */
@@ -119,7 +121,7 @@ public final class Submitter
     private boolean admit(final AsyncCall<?> call, final long timeoutNs)
     {
         call.rules.begin(settings.nanoClock().nanoTime(), timeoutNs);
-        final RuntimeException refusal = admission.admit(call, runner.isOwnThread());
+        final RuntimeException refusal = admission.admit(call, isCallback);
         if (null != refusal)
         {
             call.future.completeExceptionally(refusal);

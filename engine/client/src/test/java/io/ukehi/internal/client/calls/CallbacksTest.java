@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
 import static io.ukehi.Await.await;
@@ -71,6 +72,7 @@ class CallbacksTest
             begun.add(callbacks.isCurrentThread() ? number : -1);
             callback.run();
         }));
+        callbacks.wake();
         await(() -> !begun.isEmpty());
     }
 
@@ -169,6 +171,28 @@ class CallbacksTest
 
         awaitInOrder(500);
         assertEquals(1, reports.size());
+    }
+
+    @Test
+    void shouldWakeTheNewWorkerForEachTaskWhenCallbacksParkAndInterrupt() throws InterruptedException
+    {
+        open(30, CallbackThreads.MAX_PLATFORM_THREADS);
+        add(1, gate::acquireUninterruptibly);
+        pass(1_100);
+        assertEquals(1, reports.size());
+        gate.release();
+        final Semaphore done = new Semaphore(0);
+        for (int i = 0; i < 500; i++)
+        {
+            callbacks.add(1, () ->
+            {
+                done.release(Thread.currentThread().isInterrupted() ? 0 : 1);
+                Thread.currentThread().interrupt();
+                LockSupport.park();
+            });
+            callbacks.wake();
+            assertTrue(done.tryAcquire(10, SECONDS), "task " + i);
+        }
     }
 
     @Test
