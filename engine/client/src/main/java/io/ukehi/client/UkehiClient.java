@@ -273,7 +273,8 @@ public final class UkehiClient implements AutoCloseable
 
     /**
      * Accepts a command for the leader. The next {@link #flush()} or {@link #poll} sends it, together with as many
-     * others as fit into a datagram; a full datagram is sent at once.
+     * others as fit into a message. An offer that finds a message full sends that one at once. A message is one
+     * datagram, or up to about 16 KiB of short commands while the client is busy.
      *
      * @param buffer with the command; you may reuse it after the call.
      * @param offset of the command.

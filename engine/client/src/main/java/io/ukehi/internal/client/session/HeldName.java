@@ -2,10 +2,10 @@ package io.ukehi.internal.client.session;
 
 import io.ukehi.codecs.client.Availability;
 import io.ukehi.codecs.client.ReplyCode;
-import io.ukehi.codecs.client.ReplyRecordDecoder;
 import io.ukehi.codecs.client.SenderCode;
 import io.ukehi.codecs.client.SenderOpenedDecoder;
 import io.ukehi.internal.client.link.Member;
+import io.ukehi.internal.client.link.ReplyCursor;
 import io.ukehi.internal.client.link.RequestPublisher;
 import io.ukehi.internal.os.DirectBuffers;
 import io.ukehi.once.NumberedReply;
@@ -234,15 +234,14 @@ public final class HeldName implements Sender, Naming
     /** The replies come in order, and the next request asks again for lost ones. */
     @Override
     public void onInherited(
-        final ReplyRecordDecoder reply, final long number, final DirectBuffer buffer, final int offset,
-        final int length)
+        final ReplyCursor reply, final long number, final DirectBuffer buffer, final int offset, final int length)
     {
         if (reply.sequence() != nextInherited)
         {
             return;
         }
         nextInherited++;
-        if (number > 0 && ReplyCode.FAILED.value() == reply.codeRaw())
+        if (number > 0 && ReplyCode.FAILED == reply.code())
         {
             inheritedFailures.add(number);
         }

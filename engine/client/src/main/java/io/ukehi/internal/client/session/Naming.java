@@ -1,7 +1,7 @@
 package io.ukehi.internal.client.session;
 
-import io.ukehi.codecs.client.ReplyRecordDecoder;
 import io.ukehi.internal.client.link.Member;
+import io.ukehi.internal.client.link.ReplyCursor;
 import io.ukehi.internal.client.link.RequestPublisher;
 import org.agrona.DirectBuffer;
 
@@ -67,8 +67,7 @@ interface Naming
      * @param number that the sender has given the command if it was applied or has failed; otherwise 0.
      */
     default void onInherited(
-        final ReplyRecordDecoder reply, final long number, final DirectBuffer buffer, final int offset,
-        final int length)
+        final ReplyCursor reply, final long number, final DirectBuffer buffer, final int offset, final int length)
     {
     }
 

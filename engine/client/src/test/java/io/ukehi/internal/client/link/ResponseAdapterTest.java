@@ -8,7 +8,6 @@ import io.ukehi.codecs.client.QueryReplyDecoder;
 import io.ukehi.codecs.client.RedirectDecoder;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.codecs.client.ReplyEncoder;
-import io.ukehi.codecs.client.ReplyRecordDecoder;
 import io.ukehi.codecs.client.ReplyRecordEncoder;
 import io.ukehi.codecs.client.SessionOpenedDecoder;
 import io.ukehi.codecs.client.StatusReplyDecoder;
@@ -196,19 +195,17 @@ class ResponseAdapterTest implements ResponseHandler
     }
 
     @Override
-    public void onReply(
-        final ReplyRecordDecoder reply,
-        final int leaderId,
-        final int aeronSessionId,
-        final DirectBuffer bytes,
-        final int offset,
-        final int dataLength)
+    public void onReplies(final ReplyCursor reply, final int leaderId, final int aeronSessionId)
     {
         assertEquals(2, leaderId);
-        assertEquals(1234, reply.sequence());
-        assertEquals(ReplyCode.COMMITTED, reply.code());
-        data = bytes.getStringWithoutLengthAscii(offset, dataLength);
-        replies++;
+        for (; reply.next(); replies++)
+        {
+            assertEquals(1234, reply.sequence());
+            assertEquals(5, reply.index());
+            assertEquals(6, reply.token());
+            assertEquals(ReplyCode.COMMITTED, reply.code());
+            data = reply.buffer().getStringWithoutLengthAscii(reply.offset(), reply.length());
+        }
     }
 
     @Override

@@ -1,6 +1,11 @@
 package io.ukehi.internal.client.session;
 
+import io.ukehi.codecs.client.CommandKind;
 import io.ukehi.codecs.client.CommandRecordDecoder;
+import io.ukehi.internal.client.link.RequestPublisher;
+import io.ukehi.internal.connection.MessagePacking;
+import io.ukehi.internal.os.DirectBuffers;
+import io.ukehi.once.RequestKey;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
@@ -32,6 +37,34 @@ class CommandWindowTest
         }
     }
 
+    private static MessagePacking upTo(final int recordsLength)
+    {
+        final MessagePacking packing = new MessagePacking();
+        packing.fit(RequestPublisher.COMMANDS_OFFSET + recordsLength, 0);
+        return packing;
+    }
+
+    @Test
+    void shouldWriteOnlyTheLatestKeyOrNumberWhenAHeadIsReused()
+    {
+        final CommandHead head = CommandHead.reusable();
+        assertWritten(head.key(RequestKey.of(new byte[]{7, 8, 9})), CommandKind.KEYED, new byte[]{3, 7, 8, 9});
+        assertWritten(head.number(0x0102), CommandKind.NUMBERED, new byte[]{2, 1, 0, 0, 0, 0, 0, 0});
+        assertWritten(head.key(new UnsafeBuffer(new byte[]{4, 5, 6}), 1, 2), CommandKind.KEYED, new byte[]{2, 5, 6});
+        assertEquals(0, head.number());
+    }
+
+    private static void assertWritten(final CommandHead head, final CommandKind kind, final byte[] bytes)
+    {
+        final CommandWindow window = new CommandWindow(8, 1_000_000);
+        window.add(SESSION, head, BYTES, 0, 0);
+        final CommandRecordDecoder record = new CommandRecordDecoder().wrap(
+            window.buffer(), window.offset(1), CommandRecordDecoder.BLOCK_LENGTH, CommandRecordDecoder.SCHEMA_VERSION);
+        assertEquals(kind, record.kind());
+        assertArrayEquals(
+            bytes, DirectBuffers.copyOf(window.buffer(), record.limit(), record.length() - 3 * Long.BYTES));
+    }
+
     @Test
     void shouldSendEverythingUnansweredAgainInOrder()
     {
@@ -41,7 +74,7 @@ class CommandWindowTest
         {
             assertEquals(i, window.due());
             // There is room for one record.
-            assertEquals(RECORD_LENGTH, window.take(i, 2 * RECORD_LENGTH - 1));
+            assertEquals(RECORD_LENGTH, window.take(i, upTo(2 * RECORD_LENGTH - 1)));
         }
         assertEquals(0, window.due());
         window.backTo(3);
@@ -49,9 +82,9 @@ class CommandWindowTest
         assertTrue(window.remove(2));
         window.rewind();
         assertEquals(1, window.due());
-        assertEquals(RECORD_LENGTH, window.take(1, 1000), "the next one is answered");
+        assertEquals(RECORD_LENGTH, window.take(1, upTo(1000)), "the next one is answered");
         assertEquals(3, window.due());
-        assertEquals(2 * RECORD_LENGTH, window.take(3, 2 * RECORD_LENGTH));
+        assertEquals(2 * RECORD_LENGTH, window.take(3, upTo(2 * RECORD_LENGTH)));
         window.backTo(4);
         assertTrue(window.remove(4));
         assertEquals(0, window.due());
@@ -67,24 +100,24 @@ class CommandWindowTest
     void shouldHaveRoomForNoMoreThanItMay()
     {
         final CommandWindow window = new CommandWindow(3, 1_000_000);
-        assertTrue(window.hasRoom(8, 10));
+        assertEquals(3, window.room(10));
         add(window, 3);
-        assertFalse(window.hasRoom(8, 10));
+        assertEquals(0, window.room(10));
         window.remove(2);
-        assertFalse(window.hasRoom(8, 10), "the first one is still to be sent again");
+        assertEquals(0, window.room(10), "the first one is still to be sent again");
         window.remove(1);
-        assertTrue(window.hasRoom(8, 10));
-        assertFalse(window.hasRoom(8, 1), "the cluster takes fewer");
+        assertEquals(2, window.room(10));
+        assertEquals(0, window.room(1), "the cluster takes fewer");
     }
 
     @Test
     void shouldTakeOneCommandWhateverItsLengthAndNoMoreBytesThanItMay()
     {
         final CommandWindow window = new CommandWindow(100, 256 * 1024);
-        assertTrue(window.hasRoom(300_000, 100));
+        assertTrue(window.fits(300_000));
         window.add(SESSION, CommandHead.PLAIN, BYTES, 0, 300_000);
         int count = 1;
-        while (window.hasRoom(60_000, 100))
+        while (window.fits(60_000))
         {
             window.add(SESSION, CommandHead.PLAIN, BYTES, 0, 60_000);
             count++;
@@ -120,7 +153,7 @@ class CommandWindowTest
         for (int i = 0; i < 10_000; i++)
         {
             final int length = random.nextInt(10) > 0 ? random.nextInt(200) : random.nextInt(40_000);
-            if (random.nextBoolean() && window.hasRoom(length, 64))
+            if (random.nextBoolean() && window.room(64) > 0 && window.fits(length))
             {
                 final byte[] command = new byte[length];
                 random.nextBytes(command);
@@ -141,7 +174,7 @@ class CommandWindowTest
                 final TreeMap<Long, byte[]> sent = new TreeMap<>();
                 for (long first = window.due(); 0 != first; first = window.due())
                 {
-                    decode(window, first, window.take(first, 1400), sent);
+                    decode(window, first, window.take(first, upTo(1400)), sent);
                 }
                 assertEquals(model.keySet(), sent.keySet());
                 model.forEach((sequence, command) -> assertArrayEquals(command, sent.get(sequence)));

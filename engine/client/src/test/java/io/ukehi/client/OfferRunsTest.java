@@ -1,0 +1,94 @@
+package io.ukehi.client;
+
+import io.ukehi.codecs.client.ReplyCode;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Consecutive offers share their checks and their messages. */
+@Timeout(30)
+class OfferRunsTest extends FakeClusterTest
+{
+    private UkehiClient connect(final ClientContext ctx)
+    {
+        cluster.node(2).saysItTakesParts = true;
+        return cluster.connect(ctx);
+    }
+
+    /** A record has 48 bytes, so 28 of them fit into a datagram. */
+    @ParameterizedTest
+    @CsvSource({"true, 1m, 100", "true, 64k, 16", "false, 1m, 16"})
+    void shouldFillSeveralDatagramsOnlyWhenMemberAndStreamTakeThat(
+        final boolean takesParts, final String termLength, final int inLastMessage)
+    {
+        final FakeNode leader = cluster.node(2);
+        leader.saysItTakesParts = takesParts;
+        final UkehiClient client = cluster.connect(cluster.context().endpoints(
+            cluster.endpoint(2).replace("=", "=aeron:udp?term-length=" + termLength + "|endpoint=")));
+        LongStream.rangeClosed(1, 100).forEach(id -> assertEquals(id, offer(client)));
+        assertEquals(inLastMessage, client.flush());
+        cluster.await(client, ends, "all replies", () -> 100 == ends.size());
+    }
+
+    @Test
+    void shouldRefuseTheNextOfferWhenARunHasFilledTheLeadersWindow()
+    {
+        cluster.node(2).window = 5;
+        final UkehiClient client = connect(cluster.context());
+        LongStream.rangeClosed(1, 5).forEach(id -> assertEquals(id, offer(client)));
+        assertEquals(UkehiClient.BACK_PRESSURED, offer(client));
+    }
+
+    @Test
+    void shouldRefuseTheNextOfferWhenACallerHasStoppedWaitingWithoutAPoll()
+    {
+        final UkehiClient client = connect(cluster.context());
+        client.core.session().forget(offer(client), true);
+        assertEquals(UkehiClient.BACK_PRESSURED, offer(client));
+    }
+
+    @Test
+    void shouldRefuseTheNextOfferWhenTheLeaderIsLostWithoutAPoll()
+    {
+        final UkehiClient client = connect(cluster.context());
+        assertEquals(1, offer(client));
+        client.core.leader().search(null, System.nanoTime());
+        assertTrue(offer(client) < 0);
+    }
+
+    @Test
+    void shouldRefuseTheNextOfferWhenAPollHasGivenUpACommand()
+    {
+        cluster.node(2).handler = FakeNode.SILENT;
+        final UkehiClient client = connect(cluster.context().messageTimeout(Duration.ofMillis(20)));
+        assertEquals(1, offer(client));
+        cluster.await(client, ends, "the timeout", () -> ends.has(1));
+        assertTrue(offer(client) < 0);
+    }
+
+    @Test
+    void shouldRefuseTheNextOfferWhenAPollHasGivenUpACommandAfterTheOfferOfAListener()
+    {
+        final AtomicLong skippedNs = new AtomicLong();
+        cluster.node(2).handler = FakeNode.SILENT;
+        final UkehiClient client = connect(cluster.context().nanoClock(() -> System.nanoTime() + skippedNs.get())
+            .messageTimeout(Duration.ofSeconds(5)).keepAliveTimeout(Duration.ofSeconds(60)));
+        assertEquals(1, offer(client));
+        assertEquals(2, offer(client));
+        client.poll(ends);
+        cluster.node(2).reply(1, ReplyCode.COMMITTED, 1, 1, buffer, 0, 0);
+        cluster.await(client, (id, outcome, code, index, token, bytes, offset, length) ->
+        {
+            assertEquals(1 == id ? 3 : UkehiClient.BACK_PRESSURED, offer(client));
+            skippedNs.set(Duration.ofSeconds(5).toNanos());
+        }, "the timeout", () -> client.stats().timeouts() > 0);
+    }
+}
