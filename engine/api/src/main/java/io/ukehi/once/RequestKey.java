@@ -53,12 +53,24 @@ public final class RequestKey
     {
         final byte[] bytes = text.getBytes(UTF_8);
         // The encoder writes a question mark for half a pair, so two different texts would be one key.
-        if (!text.equals(new String(bytes, UTF_8)))
+        if (hasSurrogate(text) && !text.equals(new String(bytes, UTF_8)))
         {
             throw new IllegalArgumentException("a request key must be valid Unicode, and this one has half a " +
                 "surrogate pair: do not cut a text between two such characters");
         }
         return new RequestKey(bytes);
+    }
+
+    private static boolean hasSurrogate(final String text)
+    {
+        for (int i = 0; i < text.length(); i++)
+        {
+            if (Character.isSurrogate(text.charAt(i)))
+            {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**

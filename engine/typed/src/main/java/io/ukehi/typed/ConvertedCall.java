@@ -1,7 +1,9 @@
 package io.ukehi.typed;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The future of a call whose result is converted. Unlike that of {@code thenApply}, it does not wrap exceptions, and it
@@ -32,8 +34,6 @@ final class ConvertedCall<T> extends CompletableFuture<T>
                 result.completeExceptionally(failure);
             }
         });
-        // Some methods, such as completeAsync, end a future without a call of those below.
-        result.whenComplete((value, failure) -> call.cancel(false));
         return result;
     }
 
@@ -41,7 +41,7 @@ final class ConvertedCall<T> extends CompletableFuture<T>
     {
         try
         {
-            complete(conversion.apply(value));
+            super.complete(conversion.apply(value));
         }
         catch (final Throwable ex)
         {
@@ -68,5 +68,27 @@ final class ConvertedCall<T> extends CompletableFuture<T>
     {
         call.cancel(false);
         return super.cancel(mayInterruptIfRunning);
+    }
+
+    /** The JDK ends the future here without a call of the other methods. */
+    @Override
+    public CompletableFuture<T> completeAsync(final Supplier<? extends T> supplier, final Executor executor)
+    {
+        whenComplete((value, failure) -> call.cancel(false));
+        return super.completeAsync(supplier, executor);
+    }
+
+    @Override
+    public void obtrudeValue(final T value)
+    {
+        call.cancel(false);
+        super.obtrudeValue(value);
+    }
+
+    @Override
+    public void obtrudeException(final Throwable failure)
+    {
+        call.cancel(false);
+        super.obtrudeException(failure);
     }
 }
