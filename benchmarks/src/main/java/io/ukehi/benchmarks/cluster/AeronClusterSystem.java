@@ -14,27 +14,37 @@ import io.aeron.cluster.service.ClientSession;
 import io.aeron.cluster.service.Cluster;
 import io.aeron.cluster.service.ClusteredService;
 import io.aeron.cluster.service.ClusteredServiceContainer;
+import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.logbuffer.Header;
 import io.ukehi.internal.cli.load.EchoClient;
 import io.ukehi.internal.cli.load.EchoListener;
 import io.ukehi.internal.cli.load.EchoStateMachine;
+import io.ukehi.internal.os.OwnDirectory;
 import io.ukehi.log.Durability;
 import java.io.File;
+import java.io.IOException;
 import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.SleepingIdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Aeron Cluster with the best settings that were found for it on two cores: everything yields but the archive, which
- * sleeps a microsecond. ASYNC is sync level 0, BATCH and EVERY are sync level 1.
+ * sleeps a microsecond. ASYNC is sync level 0, BATCH and EVERY are sync level 1. Aeron's own properties can choose
+ * other threading modes, idle strategies and term lengths, but no other sync level.
  * <p>
  * If all members share one driver, each member gets its own numbers for what would collide there: streams of IPC
  * channels, archives, and the cluster id, by which a service finds the counters of its consensus module.
@@ -51,6 +61,7 @@ final class AeronClusterSystem implements EchoSystem
     private static final int STREAMS_OF_MEMBER = 20;
     private static final int FIRST_STREAM = 2000;
     private static final int POLL_LIMIT = 26;
+    private static final String UDP = "aeron:udp?term-length=" + System.getProperty(AeronTuning.TERM_LENGTH, "8m");
 
     /** The client's, then those of the members; none if all are on this machine. */
     private final List<String> hosts;
@@ -109,7 +120,7 @@ final class AeronClusterSystem implements EchoSystem
                 .serviceStreamId(stream(memberId, 3))
                 .replayStreamId(stream(memberId, 4))
                 .snapshotStreamId(stream(memberId, 5))
-                .idleStrategySupplier(settings::newIdleStrategy)
+                .idleStrategySupplier(() -> Drivers.idle(AeronTuning.CLUSTER_IDLE, settings))
                 .clusteredService(new EchoService()));
         return () -> CloseHelper.quietCloseAll(container, consensusModule, archive, driver);
     }
@@ -120,16 +131,54 @@ final class AeronClusterSystem implements EchoSystem
         return new Archive.Context()
             .aeronDirectoryName(settings.driverDirectory(memberId))
             .archiveId(memberId)
-            .archiveDir(settings.directoryOf(title() + "-archive", memberId).toFile())
+            .archiveDir(archiveDirectory(settings, memberId).toFile())
             .deleteArchiveOnStart(true)
             .controlChannel("aeron:udp?endpoint=" + endpoint(settings, memberId, ARCHIVE_PORT))
             .localControlStreamId(stream(memberId, 0))
             .replicationChannel("aeron:udp?endpoint=" + host(memberId) + ":0")
             .recordingEventsEnabled(false)
-            .threadingMode(ArchiveThreadingMode.SHARED)
-            .idleStrategySupplier(() -> new SleepingIdleStrategy(1_000))
+            .threadingMode(ArchiveThreadingMode.valueOf(System.getProperty(AeronTuning.ARCHIVE_THREADING, "SHARED")))
+            .idleStrategySupplier(() -> Configuration.agentIdleStrategy(
+                System.getProperty(AeronTuning.ARCHIVE_IDLE, SleepingIdleStrategy.ALIAS), null))
             .fileSyncLevel(syncLevel)
             .catalogFileSyncLevel(syncLevel);
+    }
+
+    private Path archiveDirectory(final ClusterSettings settings, final int memberId)
+    {
+        return settings.directoryOf(title() + "-archive", memberId);
+    }
+
+    /** Keeps the two newest segments. Throws if a member has neither, because the others are faster without it. */
+    @Override
+    public void deleteOldLog(final ClusterSettings settings) throws IOException
+    {
+        final List<List<Path>> logs = new ArrayList<>();
+        for (int id = 1; id <= settings.nodes(); id++)
+        {
+            try (Stream<Path> files = Files.list(archiveDirectory(settings, id)))
+            {
+                logs.add(files.filter(file -> file.toString().endsWith(".rec")).toList());
+            }
+        }
+        final long keptFrom = logs.stream().flatMap(List::stream).map(AeronClusterSystem::positionOf)
+            .distinct().sorted(Comparator.reverseOrder()).skip(1).findFirst().orElse(0L);
+        for (final List<Path> segments : logs)
+        {
+            final List<Path> old = segments.stream().filter(segment -> positionOf(segment) < keptFrom).toList();
+            if (keptFrom > 0 && old.size() == segments.size())
+            {
+                throw new IllegalStateException("a member of Aeron Cluster no longer follows the log: run again, or " +
+                    "raise -D" + AeronTuning.TERM_LENGTH);
+            }
+            old.forEach(OwnDirectory::delete);
+        }
+    }
+
+    /** A segment's name is RECORDING-POSITION.rec. */
+    private static long positionOf(final Path segment)
+    {
+        return Long.parseLong(segment.getFileName().toString().split("[-.]")[1]);
     }
 
     private static int syncLevel(final ClusterSettings settings)
@@ -167,11 +216,11 @@ final class AeronClusterSystem implements EchoSystem
             .serviceStreamId(stream(memberId, 3))
             .replayStreamId(stream(memberId, 4))
             .snapshotStreamId(stream(memberId, 5))
-            .ingressChannel("aeron:udp?term-length=8m")
+            .ingressChannel(UDP)
             .isIpcIngressAllowed(true)
-            .logChannel("aeron:udp?term-length=8m|control-mode=manual|control=" + host(memberId) + ":0")
+            .logChannel(UDP + "|control-mode=manual|control=" + host(memberId) + ":0")
             .replicationChannel("aeron:udp?endpoint=" + endpoint(settings, memberId, REPLICATION_PORT))
-            .idleStrategySupplier(settings::newIdleStrategy)
+            .idleStrategySupplier(() -> Drivers.idle(AeronTuning.CLUSTER_IDLE, settings))
             .fileSyncLevel(syncLevel(settings));
         if (settings.electionTimeoutMs() > 0)
         {
@@ -187,16 +236,17 @@ final class AeronClusterSystem implements EchoSystem
     public EchoClient connect(final ClusterSettings settings)
     {
         final Drivers.Connection connection = new Drivers.Connection(settings, 0, false);
-        final AeronCluster.Context context = new AeronCluster.Context().idleStrategy(settings.newIdleStrategy());
+        final AeronCluster.Context context =
+            new AeronCluster.Context().idleStrategy(Drivers.idle(AeronTuning.CLUSTER_IDLE, settings));
         if (settings.isIpcClient())
         {
             context.ingressChannel("aeron:ipc?term-length=8m").egressChannel("aeron:ipc?term-length=8m");
         }
         else
         {
-            context.ingressChannel("aeron:udp?term-length=8m")
+            context.ingressChannel(UDP)
                 .ingressEndpoints(settings.join(",", id -> (id - 1) + "=" + endpoint(settings, id, INGRESS_PORT)))
-                .egressChannel("aeron:udp?term-length=8m|endpoint=" + host(0) + ":0");
+                .egressChannel(UDP + "|endpoint=" + host(0) + ":0");
         }
         return new Client(connection, context);
     }
@@ -272,6 +322,12 @@ final class AeronClusterSystem implements EchoSystem
             final long clusterSessionId, final long leadershipTermId, final int leaderMemberId, final String endpoints)
         {
             listener.onAllInDoubt();
+        }
+
+        @Override
+        public IdleStrategy idleStrategy()
+        {
+            return cluster.context().idleStrategy();
         }
 
         @Override

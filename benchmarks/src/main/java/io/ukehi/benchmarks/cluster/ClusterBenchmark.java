@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
     footer = "%n\"ukehi bench jmh\" measures single components with JMH, and has its own --help.",
     subcommands = {
         HostMember.class, HostLoad.class, OnceCosts.class, LedgerRates.class, CheckCosts.class, RelayCosts.class,
-        RecoveryBenchmark.class, WalletBenchmark.class, ApplyBenchmark.class},
+        RecoveryBenchmark.class, WalletBenchmark.class, ApplyBenchmark.class, Comparison.class},
     mixinStandardHelpOptions = true,
     showDefaultValues = true)
 public final class ClusterBenchmark implements Callable<Integer>

@@ -2,6 +2,7 @@ package io.ukehi.benchmarks.cluster;
 
 import io.aeron.Aeron;
 import io.aeron.CommonContext;
+import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.ukehi.internal.os.OwnDirectory;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.BackoffIdleStrategy;
+import org.agrona.concurrent.IdleStrategy;
 
 /**
  * Media drivers with the same settings for every system. Each system launches its own drivers, so lengths are set as
@@ -26,7 +28,9 @@ final class Drivers
     static final String DEFAULTS = SettingList.BENCH_DEFAULTS_PROP_NAME;
 
     private static final String UDP_MTU = "aeron.mtu.length";
-    private static final String[][] PROPERTIES = {
+
+    /** Names and values. */
+    static final String[][] PROPERTIES = {
         {UDP_MTU, "8k"},
         {"aeron.ipc.mtu.length", "8k"},
         {"aeron.socket.so_sndbuf", "2m"},
@@ -98,16 +102,24 @@ final class Drivers
     {
         return sockets.applyTo(new MediaDriver.Context())
             .aeronDirectoryName(settings.driverDirectory(memberId))
-            .threadingMode(mode)
-            .sharedIdleStrategy(settings.newIdleStrategy())
-            .sharedNetworkIdleStrategy(settings.newIdleStrategy())
-            .senderIdleStrategy(settings.newIdleStrategy())
-            .receiverIdleStrategy(settings.newIdleStrategy())
-            .conductorIdleStrategy(settings.newIdleStrategy())
+            .threadingMode(ThreadingMode.INVOKER == mode ?
+                mode : ThreadingMode.valueOf(System.getProperty(Configuration.THREADING_MODE_PROP_NAME, mode.name())))
+            .sharedIdleStrategy(idle(Configuration.SHARED_IDLE_STRATEGY_PROP_NAME, settings))
+            .sharedNetworkIdleStrategy(idle(Configuration.SHARED_NETWORK_IDLE_STRATEGY_PROP_NAME, settings))
+            .senderIdleStrategy(idle(Configuration.SENDER_IDLE_STRATEGY_PROP_NAME, settings))
+            .receiverIdleStrategy(idle(Configuration.RECEIVER_IDLE_STRATEGY_PROP_NAME, settings))
+            .conductorIdleStrategy(idle(Configuration.CONDUCTOR_IDLE_STRATEGY_PROP_NAME, settings))
             .asyncExecutorIdleStrategy(new BackoffIdleStrategy(1, 1, 1_000_000, 10_000_000))
             .dirDeleteOnStart(true)
             .dirDeleteOnShutdown(true)
             .spiesSimulateConnection(true);
+    }
+
+    /** The strategy that one of Aeron's properties names, or else that of the settings. */
+    static IdleStrategy idle(final String property, final ClusterSettings settings)
+    {
+        final String name = System.getProperty(property);
+        return null == name ? settings.newIdleStrategy() : Configuration.agentIdleStrategy(name, null);
     }
 
     /** An Aeron client, with its own driver if necessary. The thread that uses the client may also invoke it. */

@@ -63,7 +63,7 @@ final class EchoCluster implements EchoClient
             {
                 cluster.driver = SharedDriver.launch(settings, system.isOneThread() && !isProcessEach);
             }
-            for (int id = 1; id <= system.memberCount(settings); id++)
+            for (int id = system.embedsFirstMember() ? 2 : 1; id <= system.memberCount(settings); id++)
             {
                 if (isProcessEach || system.needsProcesses())
                 {
@@ -127,17 +127,24 @@ final class EchoCluster implements EchoClient
         AgentRunner.startOnThread(membersRunner);
     }
 
-    private void awaitLeader()
+    /** Throws if a member's process has ended, because the others would be faster without it. */
+    void checkRunning()
+    {
+        processes.checkRunning();
+    }
+
+    void awaitLeader()
     {
         final long deadlineNs = System.nanoTime() + CONNECT_TIMEOUT_NS;
-        while (client.leaderId() < 0)
+        while (system.needsFirstAsLeader() ? 1 != client.leaderId() : client.leaderId() < 0)
         {
             poll(EchoListener.NONE);
             Thread.yield();
-            processes.checkRunning();
+            checkRunning();
             if (System.nanoTime() - deadlineNs > 0)
             {
-                throw new IllegalStateException(system.title() + " has no leader");
+                throw new IllegalStateException(
+                    system.title() + (client.leaderId() < 0 ? " has no leader" : " is not led by member 1"));
             }
         }
     }

@@ -40,6 +40,23 @@ interface EchoSystem
         return false;
     }
 
+    /** Whether {@link #connect} launches member 1, as a part of the client's program. */
+    default boolean embedsFirstMember()
+    {
+        return false;
+    }
+
+    /** Whether commands take the way that is to be measured only while member 1 leads. */
+    default boolean needsFirstAsLeader()
+    {
+        return embedsFirstMember();
+    }
+
+    /** Between two loads, frees the disk space of a system that never deletes its log. */
+    default void deleteOldLog(final ClusterSettings settings) throws IOException
+    {
+    }
+
     /** Whether it marks the stages of its commands. It can only do so if its members are in this process. */
     default boolean hasStages()
     {

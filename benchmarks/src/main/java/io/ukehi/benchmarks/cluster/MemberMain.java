@@ -13,7 +13,7 @@ final class MemberMain
     {
         NodeLogs.showOnlyProblems();
         Drivers.setProperties(true);
-        final EchoSystem system = Systems.named(args[0]);
+        final EchoSystem system = Systems.compared(args[0]);
         final int memberId = Integer.parseInt(args[1]);
         system.launchMember(ClusterSettings.parse(Arrays.asList(args).subList(2, args.length)), memberId);
         System.in.readAllBytes();

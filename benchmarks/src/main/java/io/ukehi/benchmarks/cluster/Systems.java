@@ -54,6 +54,17 @@ final class Systems implements Iterable<String>
         return List.copyOf(BY_NAME.keySet());
     }
 
+    /** As {@link #named}, and also the systems that suit only the load of a {@link Comparison}. */
+    static EchoSystem compared(final String name)
+    {
+        return switch (name)
+        {
+            case EmbeddedSystem.TITLE -> new EmbeddedSystem();
+            case FloorSystem.TITLE -> new FloorSystem();
+            default -> named(name);
+        };
+    }
+
     static EchoSystem named(final String name)
     {
         final Function<String, EchoSystem> system = BY_NAME.get(name);

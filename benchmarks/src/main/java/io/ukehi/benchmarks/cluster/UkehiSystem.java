@@ -104,6 +104,12 @@ record UkehiSystem(String title, Threading threading, Level reads, Feed feed) im
         return IPC.equals(title);
     }
 
+    @Override
+    public boolean needsFirstAsLeader()
+    {
+        return IPC.equals(title);
+    }
+
     /** A read needs no disk, and with a lease no other member. Shared memory needs no round trip of datagrams. */
     @Override
     public double floorUs(final ClusterSettings settings, final Floor floor)
@@ -150,7 +156,7 @@ record UkehiSystem(String title, Threading threading, Level reads, Feed feed) im
         return commonContext(settings, title, memberId)
             .driverMode(driverMode(settings))
             .aeronDirectoryName(settings.driverDirectory(memberId))
-            .leaderPriority(IPC.equals(title) && 1 == memberId ? 1 : 0)
+            .leaderPriority(needsFirstAsLeader() && 1 == memberId ? 1 : 0)
             .readLease(Level.LEASE == reads)
             .useAgentInvoker(threading.isInvoked())
             .securityDirectoryName(certificate(settings, "member" + memberId, Role.MEMBER))

@@ -1,0 +1,111 @@
+package io.ukehi.benchmarks.cluster;
+
+import java.io.IOException;
+import java.net.SocketOption;
+import java.net.StandardSocketOptions;
+import java.nio.channels.DatagramChannel;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The JVM flags of Aeron Cluster in a {@link Comparison}. They add to the lengths of {@link Drivers} what Aeron's own
+ * benchmarks set (github.com/aeron-io/benchmarks), as far as the machine has CPUs and socket buffers for it.
+ *
+ * @param cpus          of the machine.
+ * @param receiveLength the bytes of a socket's receive buffer that the kernel grants, up to {@link #SOCKET_LENGTH}.
+ * @param sendLength    the same for the send buffer.
+ */
+record AeronTuning(int cpus, int receiveLength, int sendLength)
+{
+    static final String TERM_LENGTH = "aeron.term.buffer.length";
+    static final String CLUSTER_IDLE = "aeron.cluster.idle.strategy";
+    static final String ARCHIVE_IDLE = "aeron.archive.idle.strategy";
+    static final String ARCHIVE_THREADING = "aeron.archive.threading.mode";
+    static final int SOCKET_LENGTH = 2 * 1024 * 1024;
+
+    /** Four drivers, the load, and three times an archive, a consensus module and a service. */
+    private static final int SHARED_THREADS = 14;
+    /** Each driver has three threads instead of one. */
+    private static final int DEDICATED_THREADS = 22;
+
+    static AeronTuning ofThisMachine() throws IOException
+    {
+        return new AeronTuning(Runtime.getRuntime().availableProcessors(),
+            granted(StandardSocketOptions.SO_RCVBUF), granted(StandardSocketOptions.SO_SNDBUF));
+    }
+
+    private static int granted(final SocketOption<Integer> buffer) throws IOException
+    {
+        try (DatagramChannel channel = DatagramChannel.open())
+        {
+            return Math.min(SOCKET_LENGTH, channel.setOption(buffer, SOCKET_LENGTH).getOption(buffer));
+        }
+    }
+
+    /** Ukehi runs on Aeron too, so it would no longer have its defaults with such a flag. */
+    static boolean isForAeron(final String flag)
+    {
+        return flag.startsWith("-Daeron.") || flag.startsWith("-Dagrona.");
+    }
+
+    boolean isLimitedByKernel()
+    {
+        return Math.min(receiveLength, sendLength) < SOCKET_LENGTH;
+    }
+
+    /** @param chosen the user's JVM flags. Those for Aeron add to the tuning, or replace a part of it. */
+    List<String> flags(final List<String> chosen)
+    {
+        final Map<String, String> properties = new TreeMap<>();
+        putLengths(properties);
+        putThreads(properties);
+        putTimeouts(properties);
+        properties.put("agrona.disable.bounds.checks", "true");
+        chosen.stream().filter(AeronTuning::isForAeron).map(flag -> flag.substring(2).split("=", 2))
+            .forEach(parts -> properties.put(parts[0], parts.length > 1 ? parts[1] : ""));
+        return Stream.concat(
+            Stream.of("-XX:+UnlockExperimentalVMOptions", "-XX:+TrustFinalNonStaticFields"),
+            properties.entrySet().stream().map(entry -> "-D" + entry.getKey() + "=" + entry.getValue())).toList();
+    }
+
+    private void putLengths(final Map<String, String> properties)
+    {
+        Stream.of(Drivers.PROPERTIES).forEach(property -> properties.put(property[0], property[1]));
+        properties.put("aeron.socket.so_sndbuf", Integer.toString(sendLength));
+        properties.put("aeron.socket.so_rcvbuf", Integer.toString(receiveLength));
+        // A window that is wider than the socket's buffer would lose datagrams.
+        properties.put("aeron.rcv.initial.window.length", Integer.toString(receiveLength));
+        properties.put(TERM_LENGTH, "8m");
+        // The archive syncs after each write, so one write should take all that waits: at most half a term.
+        properties.put("aeron.archive.file.io.max.length", "4m");
+        properties.put("aeron.cluster.ingress.fragment.limit", "256");
+        properties.put("aeron.cluster.log.fragment.limit", "256");
+    }
+
+    /** Threads spin only if each has a CPU, and one is left for the kernel and the compilers. */
+    private void putThreads(final Map<String, String> properties)
+    {
+        final boolean isSpinning = cpus > SHARED_THREADS;
+        final boolean isDedicated = cpus > DEDICATED_THREADS;
+        final String idle = isSpinning ? "spin" : "yield";
+        properties.put("aeron.threading.mode", isDedicated ? "DEDICATED" : "SHARED");
+        (isDedicated ? List.of("conductor", "sender", "receiver") : List.of("shared"))
+            .forEach(thread -> properties.put("aeron." + thread + ".idle.strategy", idle));
+        properties.put(CLUSTER_IDLE, idle);
+        properties.put(ARCHIVE_THREADING, "SHARED");
+        properties.put(ARCHIVE_IDLE, isSpinning ? idle : "sleep-ns");
+    }
+
+    /** The cluster is paused while another system starts and warms up, and must not take that for a failure. */
+    private static void putTimeouts(final Map<String, String> properties)
+    {
+        Stream.of("client.liveness", "image.liveness", "publication.connection", "archive.connect", "cluster.session",
+            "cluster.leader.heartbeat").forEach(name -> properties.put("aeron." + name + ".timeout", "3600s"));
+        properties.put("aeron.driver.timeout", "3600000");
+        // Aeron demands that these exceed the timeouts of clients and of the leader.
+        properties.put("aeron.publication.unblock.timeout", "7200s");
+        properties.put("aeron.cluster.startup.canvass.timeout", "7200s");
+    }
+}

@@ -1,0 +1,70 @@
+package io.ukehi.benchmarks.cluster;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import io.ukehi.internal.cli.load.LoadGenerator;
+import io.ukehi.internal.cli.load.LoadObserver;
+import io.ukehi.internal.cli.load.LoadResult;
+import io.ukehi.internal.cli.load.MachineWatch;
+import io.ukehi.internal.cli.load.WarmUp;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * The client's process of {@link SideProcesses}. It starts the members, and ends with its standard input. Each line
+ * there has the arguments of {@link Side.Load#run}, and is answered with the components of a {@link Side.Turn}.
+ */
+final class SideMain
+{
+    /** Sets the answers apart from what the JVM and the libraries print. */
+    static final String ANSWER = "= ";
+
+    private SideMain()
+    {
+    }
+
+    public static void main(final String[] args) throws Exception
+    {
+        // A thread that a failed launch leaves behind would keep this process alive, and its parent waiting.
+        Thread.currentThread().setUncaughtExceptionHandler((thread, thrown) ->
+        {
+            thrown.printStackTrace();
+            System.exit(1);
+        });
+        NodeLogs.showOnlyProblems();
+        final EchoSystem system = Systems.compared(args[0]);
+        final ClusterSettings settings = ClusterSettings.parse(List.of(args).subList(1, args.length));
+        try (EchoCluster cluster = EchoCluster.launchOrRetry(system, settings, true);
+            BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII)))
+        {
+            System.out.println(ANSWER);
+            for (String line = in.readLine(); null != line; line = in.readLine())
+            {
+                system.deleteOldLog(settings);
+                cluster.awaitLeader();
+                final long term = cluster.term();
+                final LoadResult result = load(cluster, settings, line.split(" "));
+                cluster.checkRunning();
+                System.out.printf(Locale.ROOT, "%s%f %f %f %f %f %b%n", ANSWER, result.perSecond(), result.micros(50),
+                    result.micros(99), result.cpuNsPerCommand(), result.machine().compilerShare(),
+                    term == cluster.term() && 0 == result.unanswered() && result.perSecond() > 0);
+            }
+        }
+        System.exit(0);
+    }
+
+    private static LoadResult load(final EchoCluster cluster, final ClusterSettings settings, final String[] words)
+    {
+        final long leadInNs = MILLISECONDS.toNanos(Long.parseLong(words[1]));
+        final WarmUp warmUp = WarmUp.untilQuiet(leadInNs, MILLISECONDS.toNanos(Long.parseLong(words[2])));
+        try (MachineWatch machine = new MachineWatch(warmUp, cluster.processes(), settings.directories()))
+        {
+            return new LoadGenerator(cluster, Comparison.LENGTH, cluster.idleStrategy(), LoadObserver.NONE)
+                .watchedBy(machine)
+                .closedLoop(Integer.parseInt(words[0]), leadInNs, MILLISECONDS.toNanos(Long.parseLong(words[3])));
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package io.ukehi.benchmarks.cluster;
+
+import static java.lang.Double.parseDouble;
+
+import io.ukehi.internal.cli.common.StopSignal;
+import io.ukehi.internal.os.Jvm;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.agrona.CloseHelper;
+
+/**
+ * The processes of one {@link Side}: a {@link SideMain} and its members. SIGSTOP holds them all between two loads, so
+ * that neither their polling threads nor their compilers take CPU time from another side.
+ */
+final class SideProcesses implements Side.Load, AutoCloseable
+{
+    private static final long EXIT_S = 15;
+
+    private final String title;
+    private final StopSignal stop;
+    private final Process client;
+    /** Empty until the cluster has started. */
+    private List<ProcessHandle> processes = List.of();
+
+    /** @param flags all JVM flags of the client and the members. */
+    SideProcesses(final String title, final ClusterSettings settings, final List<String> flags, final StopSignal stop)
+        throws IOException
+    {
+        this.title = title;
+        this.stop = stop;
+        final ProcessBuilder builder = Jvm.with(flags.toArray(String[]::new))
+            .flags("-XX:-AlwaysPreTouch", "-D" + Drivers.DEFAULTS + "=true")
+            .flags("-Dukehi.cluster.id=" + settings.basePort(), "-Dukehi.client.cluster.id=" + settings.basePort())
+            .program(SideMain.class, title);
+        builder.command().addAll(settings.toArguments());
+        // These would bring back the flags that are meant for another side.
+        builder.environment().keySet().removeAll(List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"));
+        client = builder.redirectErrorStream(true).start();
+    }
+
+    @Override
+    public Side.Turn run(final int inFlight, final long leadInMs, final long longestLeadInMs, final long measuredMs)
+        throws IOException
+    {
+        if (processes.isEmpty())
+        {
+            readAnswer();
+            processes = Stream.concat(client.descendants(), Stream.of(client.toHandle())).toList();
+        }
+        signal("-CONT");
+        client.outputWriter(StandardCharsets.US_ASCII)
+            .append(inFlight + " " + leadInMs + " " + longestLeadInMs + " " + measuredMs + "\n").flush();
+        final String[] words = readAnswer().split(" ");
+        signal("-STOP");
+        return new Side.Turn(parseDouble(words[0]), parseDouble(words[1]), parseDouble(words[2]),
+            parseDouble(words[3]), parseDouble(words[4]), Boolean.parseBoolean(words[5]));
+    }
+
+    private String readAnswer() throws IOException
+    {
+        final BufferedReader in = client.inputReader(StandardCharsets.UTF_8);
+        for (String line = in.readLine(); null != line && !stop.isAsked(); line = in.readLine())
+        {
+            if (line.startsWith(SideMain.ANSWER))
+            {
+                return line.substring(SideMain.ANSWER.length());
+            }
+            System.err.println(title + ": " + line);
+        }
+        throw new IllegalStateException(
+            stop.isAsked() ? "stopped by a signal" : "the client of " + title + " has ended");
+    }
+
+    /** One call signals all, so that no member waits long for another. */
+    private void signal(final String name) throws IOException
+    {
+        final ProcessBuilder kill = new ProcessBuilder("kill", name);
+        processes.stream().filter(ProcessHandle::isAlive).forEach(process -> kill.command().add("" + process.pid()));
+        if (0 != kill.start().onExit().join().exitValue())
+        {
+            throw new IllegalStateException("kill " + name + " has failed for the processes of " + title);
+        }
+    }
+
+    @Override
+    public void close()
+    {
+        CloseHelper.quietCloseAll(() -> signal("-CONT"), client.getOutputStream());
+        client.onExit().completeOnTimeout(client, EXIT_S, TimeUnit.SECONDS).join().destroyForcibly();
+        processes.forEach(ProcessHandle::destroyForcibly);
+    }
+}

@@ -1,0 +1,130 @@
+package io.ukehi.benchmarks.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ukehi.internal.os.Jvm;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+class ComparisonTest
+{
+    private static final String OVERRIDE = "-Daeron.term.buffer.length=1m";
+    /** Below the ports that other tests pick. */
+    private static final int PORT = 11_800;
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void shouldRefuseWrongOptionsBeforeItStartsAnything()
+    {
+        for (final String option : List.of("--rounds=0", "--outstanding=0", "--outstanding=65537", "--warmup=31m",
+            "--systems=none", "--systems=ukehi-one-thread"))
+        {
+            final Comparison comparison = CommandLine.populateCommand(new Comparison(), option);
+            assertThrows(IllegalArgumentException.class, comparison::call, option);
+        }
+    }
+
+    @Test
+    void shouldKeepOnlyTheNewestSegmentsOfAeronCluster() throws IOException
+    {
+        final Path archive = archive(1, "archive.catalog", "0-0.rec", "0-900.rec", "0-1000.rec", "0-1100.rec");
+        archive(2, "0-900.rec", "0-1000.rec");
+
+        deleteOldLog();
+
+        assertEquals(Set.of("archive.catalog", "0-1000.rec", "0-1100.rec"), Set.of(archive.toFile().list()));
+    }
+
+    @Test
+    void shouldFailWhenAMemberOfAeronClusterHasStoppedRecording() throws IOException
+    {
+        archive(1, "0-1000.rec", "0-1100.rec");
+        archive(2, "0-900.rec");
+
+        assertThrows(IllegalStateException.class, this::deleteOldLog);
+    }
+
+    @Test
+    @Tag("long")
+    @EnabledOnOs(OS.LINUX)
+    @Timeout(value = 5, unit = TimeUnit.MINUTES)
+    void shouldCompareEachSystemAndTuneOnlyAeronCluster() throws Exception
+    {
+        final Path output = directory.resolve("output");
+        final Process bench = Jvm.brief(Jvm.FAST_SOCKETS, OVERRIDE).program(ClusterBenchmark.class, "compare",
+            "--outstanding=4", "--rounds=1", "--warmup=0", "--port", PORT, "--directory", directory.resolve("logs"))
+            .redirectErrorStream(true).redirectOutput(output.toFile()).start();
+        final Set<ProcessHandle> paused = new HashSet<>();
+        try
+        {
+            while (!bench.waitFor(200, TimeUnit.MILLISECONDS))
+            {
+                bench.descendants().filter(process -> read(process, "status").contains("(stopped)")).forEach(process ->
+                {
+                    final String line = read(process, "cmdline");
+                    assertEquals(line.contains("\0" + Systems.REFERENCE + "\0"), line.contains(OVERRIDE), line);
+                    paused.add(process);
+                });
+            }
+        }
+        finally
+        {
+            bench.destroy();
+            bench.onExit().join();
+        }
+
+        final String text = Files.readString(output);
+        assertEquals(0, bench.exitValue(), text);
+        assertTrue(text.contains(OVERRIDE), text);
+        assertEquals(4, text.lines().filter(line -> line.contains("ratio of")).count(), text);
+        assertEquals(19, paused.size(), "five clients and their members, of which one is embedded");
+        assertEquals(List.of(), paused.stream().filter(ProcessHandle::isAlive).toList());
+        assertFalse(Files.exists(directory.resolve("logs")));
+    }
+
+    private Path archive(final int memberId, final String... names) throws IOException
+    {
+        final Path archive = Files.createDirectory(directory.resolve("aeron-cluster-archive-" + memberId));
+        for (final String name : names)
+        {
+            Files.createFile(archive.resolve(name));
+        }
+        return archive;
+    }
+
+    private void deleteOldLog() throws IOException
+    {
+        Systems.named(Systems.REFERENCE).deleteOldLog(
+            new ClusterSettings(2, null, null, null, false, List.of(directory), null, 0, 0, null));
+    }
+
+    /** Empty if the process has ended. */
+    private static String read(final ProcessHandle process, final String name)
+    {
+        try
+        {
+            return Files.readString(Path.of("/proc/" + process.pid(), name));
+        }
+        catch (final IOException ignore)
+        {
+            return "";
+        }
+    }
+}
