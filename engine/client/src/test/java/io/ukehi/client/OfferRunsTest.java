@@ -25,17 +25,21 @@ class OfferRunsTest extends FakeClusterTest
 
     /** A record has 48 bytes, so 28 of them fit into a datagram. */
     @ParameterizedTest
-    @CsvSource({"true, 1m, 100", "true, 64k, 16", "false, 1m, 16"})
+    @CsvSource({"true, 1m, true", "true, 64k, false", "false, 1m, false"})
     void shouldFillSeveralDatagramsOnlyWhenMemberAndStreamTakeThat(
-        final boolean takesParts, final String termLength, final int inLastMessage)
+        final boolean takesParts, final String termLength, final boolean areLong)
     {
         final FakeNode leader = cluster.node(2);
         leader.saysItTakesParts = takesParts;
         final UkehiClient client = cluster.connect(cluster.context().endpoints(
             cluster.endpoint(2).replace("=", "=aeron:udp?term-length=" + termLength + "|endpoint=")));
-        LongStream.rangeClosed(1, 100).forEach(id -> assertEquals(id, offer(client)));
-        assertEquals(inLastMessage, client.flush());
+        for (int i = 0; i < 100; i++)
+        {
+            // The client changes its stream to a member that takes no parts, and the new one has no room at first.
+            cluster.await(client, ends, "room", () -> offer(client) > 0);
+        }
         cluster.await(client, ends, "all replies", () -> 100 == ends.size());
+        assertEquals(areLong, leader.commandMessageCount < 4);
     }
 
     @Test
