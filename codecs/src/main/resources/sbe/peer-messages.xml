@@ -12,9 +12,10 @@
   monotonic time to Introduction. Version 4 (release 0.4.0) appends the sender's capacities for timers and kept replies to it.
   Version 5 (release 0.5.0) appends the lowest state machine version that the sender runs, and adds CheckReport and
   DigestTrail. Version 6 (release 0.6.0) adds no field. It tells the leader that the sender lets unique ids jump at a restore.
+  Version 7 (release 0.7.0) uses the reserved field of Append for frames in their short form.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
-                   package="io.ukehi.codecs.peer" id="1" version="6" semanticVersion="1.5"
+                   package="io.ukehi.codecs.peer" id="1" version="7" semanticVersion="1.6"
                    description="Messages between the nodes of a cluster" byteOrder="littleEndian">
     <types>
         <composite name="messageHeader" description="Identifies the message and its schema">
@@ -82,7 +83,7 @@
         <field name="senderRunId" id="101" type="RunId" sinceVersion="2"/>
     </sbe:message>
 
-    <sbe:message name="Append" id="3" description="Entries of the leader's log; their frames follow the block as they are on its disk">
+    <sbe:message name="Append" id="3" description="Entries of the leader's log; their frames follow the block as they are on its disk, or in their short form">
         <field name="checksum" id="1" type="Checksum" description="Covers header and block only"/>
         <field name="groupId" id="2" type="GroupId"/>
         <field name="clusterId" id="3" type="ClusterId"/>
@@ -94,7 +95,7 @@
         <field name="prevTerm" id="9" type="Term" description="Term of that entry"/>
         <field name="commitIndex" id="10" type="Index" description="The leader's commit index"/>
         <field name="framesLength" id="11" type="int32" description="Length in bytes of the frames, which fill the rest of the message. With 0, the leader only probes whether the logs match"/>
-        <field name="reserved" id="12" type="int32" description="Zero; keeps the frames aligned to 8 bytes"/>
+        <field name="expandedLength" id="12" type="int32" description="0 if the frames are as on the disk, which they always are for a receiver before version 7. Otherwise framesLength bytes of their short form follow, which expand to this length, at most 256 KiB"/>
         <field name="identity" id="100" type="Identity" sinceVersion="2"/>
         <field name="senderRunId" id="101" type="RunId" sinceVersion="2"/>
     </sbe:message>

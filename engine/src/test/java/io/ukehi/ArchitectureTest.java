@@ -129,7 +129,7 @@ class ArchitectureTest
         "client,                'once push raft codecs.client internal.client internal.aeron', 'agrona aeron'",
         "tap,                   'client codecs.client internal.client push statemachine', 'agrona aeron'",
         "partition,             'client', 'agrona'",
-        "internal.transport,    'statemachine internal.aeron internal.connection internal.raft " +
+        "internal.transport,    'statemachine internal.aeron internal.connection internal.raft internal.segment " +
             "internal.statemachine internal.shm internal.thread internal.timing codecs', 'agrona aeron'",
         "internal.service,      'raft statemachine internal.connection internal.raft internal.consensus " +
             "internal.statemachine internal.checks internal.replica internal.transport internal.timing " +

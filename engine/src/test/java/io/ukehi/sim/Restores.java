@@ -267,7 +267,8 @@ final class Restores implements ReplicaListener, ClientPresence
             .allocationSliceLength(8192).durability(Durability.EVERY).logId(1), () -> nowNs);
         final boolean isRecovery = isLoss && random.nextBoolean();
         // Release 0.4.0 has agreed on no protocol, and counts the time between two terms towards the retention.
-        final int protocol = isRecovery && random.nextBoolean() ? ClusterVersion.UNKNOWN : ClusterVersion.PRESENT;
+        final int protocol = isRecovery && random.nextBoolean() ?
+            ClusterVersion.UNKNOWN : ClusterVersion.NEWEST_IN_LOG;
         skip(ClusterVersion.UNKNOWN == protocol ? 0 : nowNs - log.lastClusterTimeNs());
         final RaftConfig config = new RaftConfig(1, 1).committedTo(log.lastIndex());
         if (isLoss)

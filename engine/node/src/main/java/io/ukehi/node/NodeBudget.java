@@ -10,6 +10,7 @@ import io.ukehi.internal.os.MachineLimits;
 import io.ukehi.internal.replica.BackupStream;
 import io.ukehi.internal.replica.ReplicaLimits;
 import io.ukehi.internal.replica.Streams;
+import io.ukehi.internal.segment.ShortFrames;
 import io.ukehi.internal.settings.KeyRoom;
 import io.ukehi.internal.shm.DriverDirectory;
 import io.ukehi.internal.statemachine.Keys;
@@ -194,7 +195,7 @@ final class NodeBudget
     {
         return 2L * context.pushRetention() + Streams.LIMIT * SUBSCRIPTION_LENGTH +
             ClientFrontendConfig.HELD_QUERIES_LENGTH + (long)SOURCE_BUFFERS * longestMessage() + TABLES_LENGTH +
-            ReplicaLimits.pendingHeapLength(context.pendingLimit());
+            ReplicaLimits.pendingHeapLength(context.pendingLimit()) + 2L * ShortFrames.MAX_LENGTH;
     }
 
     /** The rings of the kept replies have some slack, and a snapshot copies them. */

@@ -14,7 +14,10 @@ package io.ukehi.internal.raft;
 public final class ClusterVersion
 {
     /** Peer protocol of this release. */
-    public static final int PRESENT = 6;
+    public static final int PRESENT = 7;
+
+    /** The highest protocol that a log names. Protocol 7 changes only messages, so 0.6.0 can still read the log. */
+    public static final int NEWEST_IN_LOG = 6;
 
     /** Instead of a protocol: the peer has not introduced itself, or the log names none. */
     public static final int UNKNOWN = 0;
@@ -22,6 +25,8 @@ public final class ClusterVersion
     /** Instead of a member's id. */
     public static final int NOBODY = 0;
 
+    /** Release 0.7.0: appends may have short frames. */
+    private static final int WITH_SHORT_FRAMES = 7;
     /** Release 0.6.0: unique ids jump at a restore. */
     public static final int WITH_ID_JUMPS = 6;
     /** Release 0.5.0: checks in the log, the operator's hold, and the agreed protocol itself. */
@@ -70,6 +75,12 @@ public final class ClusterVersion
     public static boolean tellsLogEnd(final int protocol)
     {
         return protocol >= WITH_LOG_END;
+    }
+
+    /** Whether a peer with this protocol can expand the short form of frames. */
+    public static boolean expandsFrames(final int protocol)
+    {
+        return protocol >= WITH_SHORT_FRAMES;
     }
 
     /** Whether the log may have checks, and records of failed commands. */
@@ -177,8 +188,8 @@ public final class ClusterVersion
     /** The configuration with the protocol that a leader writes. It never falls. */
     public Configuration withAgreedProtocol(final Configuration current)
     {
-        return current.protocol() < lowestProtocol() && NOBODY == awaitedMember() ?
-            current.withProtocol(lowestProtocol()) : current;
+        final int protocol = Math.min(NEWEST_IN_LOG, lowestProtocol());
+        return current.protocol() < protocol && NOBODY == awaitedMember() ? current.withProtocol(protocol) : current;
     }
 
     private boolean hasMemberBefore(final int protocol)
