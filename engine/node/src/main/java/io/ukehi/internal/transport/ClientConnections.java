@@ -250,6 +250,7 @@ final class ClientConnections implements AutoCloseable
         connection.owner = identity;
         connection.onConnect(request.correlationId, request.endpointCount);
         connection.outbox.failureCodes.onConnect(request.version);
+        connection.outbox.takesParts = request.takesParts;
         connection.outbox.owe(hasMembers ? ClientOutbox.MEMBERS : 0);
         markBusy(connection);
         return true;

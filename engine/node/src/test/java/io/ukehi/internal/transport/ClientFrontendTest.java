@@ -129,6 +129,19 @@ class ClientFrontendTest extends FrontendTest
         assertEquals(3, probe.replyMessageCount);
     }
 
+    @Test
+    void shouldKeepShortRepliesWithinDatagramsForAClientThatTakesNoParts()
+    {
+        harness.frontend.onLeader(3, NODE_ID, true, false);
+        final ClientProbe probe = harness.connected(5, false);
+        for (int id = 1; id <= 100; id++)
+        {
+            assertTrue(reply(probe, id, bytes(64)));
+        }
+        harness.await(() -> 100 == probe.replyCount);
+        assertEquals(Math.ceilDiv(100, 13), probe.replyMessageCount);
+    }
+
     /** The notice names no session, so the client would take it for the end of session 77. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})

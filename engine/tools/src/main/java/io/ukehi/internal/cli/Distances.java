@@ -20,7 +20,8 @@ final class Distances
     private static final double NS_PER_MS = 1e6;
     private static final String BUFFERS = "socket buffers";
     private static final String REMEDY =
-        ": set net.core.rmem_max=" + StreamWindow.MAX_LENGTH + " with sysctl and in /etc/sysctl.d";
+        ": set net.core.rmem_max=" + StreamWindow.MAX_LENGTH +
+        " with sysctl and in /etc/sysctl.d, and restart the member";
 
     private Distances()
     {
@@ -88,7 +89,7 @@ final class Distances
         if (roundTripNs < StreamWindow.FAR_NS)
         {
             return isEnough ? Finding.ok(BUFFERS, detail) : Finding.warning(
-                BUFFERS, detail + ", which holds back the flow-control window and so the highest rate" + REMEDY);
+                BUFFERS, detail + ", too little for the flow-control window of the highest rate" + REMEDY);
         }
         final String rate = detail + String.format(
             Locale.ROOT, ", which allows up to %.1f MB/s from the farthest member", 1e3 * length / roundTripNs);

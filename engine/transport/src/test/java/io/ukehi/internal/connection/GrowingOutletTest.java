@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ukehi.internal.bounded.BufferPool;
 import java.util.ArrayList;
 import java.util.List;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 class GrowingOutletTest
@@ -62,6 +63,22 @@ class GrowingOutletTest
         assertEquals(LENGTHS.least(), outlet.termLength());
         assertEquals(List.of(true, true, false), streams.stream().map(stream -> stream.isClosed).toList());
         assertTrue(arrivals.heard.stream().allMatch(message -> message.startsWith("1:")));
+    }
+
+    @Test
+    void shouldSendInPartsWhatOnlyTheStreamBeforeCouldTakeAtOnce()
+    {
+        tick(GrowingOutlet.FIRST_GROWTH_TICKS + 1, 300_000);
+        for (int i = 0; i < 2 * GrowingOutlet.REST_TICKS && streams.size() < 3; i++)
+        {
+            tick(1, 0);
+        }
+        assertEquals(MIB, outlet.termLength());
+        final UnsafeBuffer message = Arrivals.message(9000);
+        assertEquals(Outlet.SENT, sender.offer(message, 9000, message, 0, 0, false));
+        deliver();
+        assertEquals(LENGTHS.least(), outlet.termLength());
+        assertEquals("1:9000", arrivals.heard.getLast());
     }
 
     @Test

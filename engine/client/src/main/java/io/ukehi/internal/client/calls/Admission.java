@@ -18,7 +18,7 @@ import java.util.function.BooleanSupplier;
 public final class Admission
 {
     private static final long MAX_BYTES = 32 * 1024 * 1024;
-    /** Above all bytes in flight: twice their limit, and one array of any length. */
+    /** Greater than any total of bytes in flight: twice their limit, and one array of any length. */
     private static final long ONE_CALL = 1L << Integer.SIZE;
 
     final Queue<AsyncCall<?>> calls = new ConcurrentLinkedQueue<>();

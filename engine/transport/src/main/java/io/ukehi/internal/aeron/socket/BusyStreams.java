@@ -103,32 +103,31 @@ final class BusyStreams
         for (int i = line.size(); i > 0 && budgetLength > 0; i--)
         {
             final Stream stream = line.removeFirst();
-            stream.isBusy = false;
-            final int length = takeTurn(stream.publication);
-            budgetLength -= length;
-            if (length >= TURN_LENGTH)
+            budgetLength -= takeTurn(stream);
+            if (stream.isBusy)
             {
-                stream.isBusy = true;
                 line.addLast(stream);
             }
         }
         return budgetBefore - budgetLength;
     }
 
-    private int takeTurn(final NetworkPublication publication)
+    private int takeTurn(final Stream stream)
     {
         final long nowNs = context.senderCachedNanoClock().nanoTime();
         int length = 0;
+        stream.isBusy = false;
         isInTurn = true;
         try
         {
             int sent;
             do
             {
-                sent = sender.send(publication, nowNs);
+                sent = sender.send(stream.publication, nowNs);
                 length += sent;
             }
-            while (sent > 0 && length < TURN_LENGTH);
+            while (sent > 0 && length + sent <= TURN_LENGTH);
+            stream.isBusy = sent > 0;
         }
         catch (final Exception ex)
         {

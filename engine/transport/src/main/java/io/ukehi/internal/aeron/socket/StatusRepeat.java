@@ -14,7 +14,7 @@ final class StatusRepeat
     /** Result of {@link #untilNs}. */
     static final long NEVER = Long.MAX_VALUE;
 
-    /** A window has four status messages. A slow stream passes the limits of older ones without any loss. */
+    /** A window has four or more status messages. A slow stream passes the limits of older ones without a loss. */
     private static final int LIMITS = 2;
     private static final int MAX_REPETITIONS = 4;
 
