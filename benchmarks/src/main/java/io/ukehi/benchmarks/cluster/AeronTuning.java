@@ -78,6 +78,8 @@ record AeronTuning(int cpus, int receiveLength, int sendLength)
         // A window that is wider than the socket's buffer would lose datagrams.
         properties.put("aeron.rcv.initial.window.length", Integer.toString(receiveLength));
         properties.put(TERM_LENGTH, "8m");
+        // The short terms of the control streams allow no more, also if the user chooses longer datagrams.
+        properties.put("aeron.archive.control.mtu.length", "8k");
         // The archive syncs after each write, so one write should take all that waits: at most half a term.
         properties.put("aeron.archive.file.io.max.length", "4m");
         properties.put("aeron.cluster.ingress.fragment.limit", "256");
