@@ -4,11 +4,12 @@ import io.ukehi.codecs.peer.AppendDecoder;
 import io.ukehi.codecs.peer.HeartbeatDecoder;
 import io.ukehi.codecs.peer.MessageHeaderDecoder;
 import io.ukehi.internal.segment.EntryFrame;
+import io.ukehi.internal.segment.ShortFrames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import org.agrona.BitUtil;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Delivers entries to a follower just after the snapshot that replaces them. The leader's entries to the follower are
@@ -25,6 +26,7 @@ final class Latecomers
     private final SimRandom random;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final AppendDecoder append = new AppendDecoder();
+    private final ShortFrames shortFrames = new ShortFrames();
     /** What is on its way, in the order in which it was said. */
     private final NavigableMap<Long, Late> late = new TreeMap<>();
     private Stage stage = Stage.NOTHING;
@@ -45,7 +47,7 @@ final class Latecomers
     }
 
     /** A message with entries, and what it says. */
-    private record Late(SimEvent event, long prevIndex, long lastIndex, long commitIndex)
+    private record Late(SimEvent event, long prevIndex, long lastIndex, long commitIndex, int length)
     {
     }
 
@@ -122,21 +124,23 @@ final class Latecomers
         {
             return false;
         }
-        late.put(append.sequence(), new Late(event, append.prevIndex(), lastIndex(event), append.commitIndex()));
+        late.put(append.sequence(), read(event));
         return true;
     }
 
-    private long lastIndex(final SimEvent event)
+    private Late read(final SimEvent event)
     {
-        int at = append.limit();
-        final int end = at + append.framesLength();
-        long index = append.prevIndex();
-        while (at < end)
+        final UnsafeBuffer frames = new UnsafeBuffer(event.buffer, append.limit(), append.framesLength());
+        if (0 != append.expandedLength())
         {
-            index = EntryFrame.index(event.buffer, at);
-            at += BitUtil.align(EntryFrame.length(event.buffer, at), EntryFrame.ALIGNMENT);
+            frames.wrap(shortFrames.buffer(), 0, shortFrames.expand(frames, 0, frames.capacity()));
         }
-        return index;
+        long index = append.prevIndex();
+        for (int at = 0; at < frames.capacity(); at += EntryFrame.alignedLength(frames, at))
+        {
+            index = EntryFrame.index(frames, at);
+        }
+        return new Late(event, append.prevIndex(), index, append.commitIndex(), append.limit() + frames.capacity());
     }
 
     /** A node's cycle is over. */
@@ -186,7 +190,7 @@ final class Latecomers
                 message.lastIndex <= leader.replica().appliedIndex())
             {
                 reached = message.lastIndex;
-                length += message.event.length;
+                length += message.length;
             }
         }
         return length > settings.segmentLength / 2;

@@ -235,7 +235,8 @@ final class AeronClusterSystem implements EchoSystem
     @Override
     public EchoClient connect(final ClusterSettings settings)
     {
-        final Drivers.Connection connection = new Drivers.Connection(settings, 0, false);
+        final Drivers.Connection connection =
+            new Drivers.Connection(settings, 0, Boolean.getBoolean(AeronTuning.CLIENT_INVOKER));
         final AeronCluster.Context context =
             new AeronCluster.Context().idleStrategy(Drivers.idle(AeronTuning.CLUSTER_IDLE, settings));
         if (settings.isIpcClient())
@@ -266,6 +267,7 @@ final class AeronClusterSystem implements EchoSystem
             {
                 cluster = AeronCluster.connect(context
                     .aeron(connection.aeron())
+                    .agentInvoker(connection.aeron().context().driverAgentInvoker())
                     .messageTimeoutNs(TimeUnit.SECONDS.toNanos(30))
                     .egressListener(this));
             }

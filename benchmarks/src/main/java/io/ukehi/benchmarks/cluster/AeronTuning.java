@@ -23,6 +23,8 @@ record AeronTuning(int cpus, int receiveLength, int sendLength)
     static final String CLUSTER_IDLE = "aeron.cluster.idle.strategy";
     static final String ARCHIVE_IDLE = "aeron.archive.idle.strategy";
     static final String ARCHIVE_THREADING = "aeron.archive.threading.mode";
+    /** The benchmark's own property: whether the thread of the load also runs its client's media driver. */
+    static final String CLIENT_INVOKER = "aeron.bench.client.invoker";
     static final int SOCKET_LENGTH = 2 * 1024 * 1024;
 
     /** Four drivers, the load, and three times an archive, a consensus module and a service. */
@@ -95,6 +97,7 @@ record AeronTuning(int cpus, int receiveLength, int sendLength)
         properties.put("aeron.threading.mode", isDedicated ? "DEDICATED" : "SHARED");
         (isDedicated ? List.of("conductor", "sender", "receiver") : List.of("shared"))
             .forEach(thread -> properties.put("aeron." + thread + ".idle.strategy", idle));
+        properties.put(CLIENT_INVOKER, Boolean.toString(!isSpinning));
         properties.put(CLUSTER_IDLE, idle);
         properties.put(ARCHIVE_THREADING, "SHARED");
         properties.put(ARCHIVE_IDLE, isSpinning ? idle : "sleep-ns");

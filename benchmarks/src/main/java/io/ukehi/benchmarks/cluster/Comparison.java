@@ -38,6 +38,7 @@ final class Comparison implements Callable<Integer>
 
     private static final int MEMBERS = 3;
     private static final int PORTS_OF_SIDE = 50;
+    private static final int MAX_BASE_PORT = 65_536 - 2 * PORTS_OF_SIDE;
     /** Aeron Cluster's timeouts must outlast the warm-up of another system. */
     private static final int MAX_WARM_UP_S = 1800;
     private static final int CLEAN_UP_S = 180;
@@ -81,7 +82,7 @@ final class Comparison implements Callable<Integer>
             SideProcesses aeron = new SideProcesses(Systems.REFERENCE, settings(scratch, 0),
                 Stream.concat(common.stream(), tuned.stream()).toList(), stop))
         {
-            final Side reference = prepare(Systems.REFERENCE, aeron);
+            final Side reference = prepare("tuned " + Systems.REFERENCE, aeron);
             for (final String system : systems)
             {
                 try (SideProcesses processes = new SideProcesses(system, settings(scratch, 1), common, stop))
@@ -109,6 +110,10 @@ final class Comparison implements Callable<Integer>
         {
             throw new IllegalArgumentException("--outstanding must be from 1 to " + MAX_IN_FLIGHT);
         }
+        if (basePort < 1 || basePort > MAX_BASE_PORT)
+        {
+            throw new IllegalArgumentException("--port must be from 1 to " + MAX_BASE_PORT);
+        }
         for (final String name : systems)
         {
             final EchoSystem system = Systems.compared(name);
@@ -122,7 +127,8 @@ final class Comparison implements Callable<Integer>
     private static void printSettings(final AeronTuning tuning, final List<String> common, final List<String> tuned)
     {
         System.out.printf("Three members echo commands of %d bytes, on %d CPUs with JDK %s.%n" +
-            "Ukehi has its defaults, which include the durability BATCH. All JVMs have these flags:%n",
+            "Ukehi's client has useDriverInvoker(true) and fragmentLimit(256). Its members have their defaults, " +
+            "with the durability BATCH,%napart from these flags of all JVMs:%n",
             LENGTH, tuning.cpus(), Runtime.version());
         common.forEach(flag -> System.out.println("  " + flag));
         System.out.println("Aeron Cluster " + AeronVersion.VERSION + " has sync level 1, and also these flags:");

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 
 /** One system in a {@link Comparison}: it warms up, finds its best number in flight, and then takes turns with that. */
 final class Side
@@ -46,7 +47,9 @@ final class Side
     Side prepare(final List<Integer> candidates, final long longestWarmUpMs) throws IOException
     {
         inFlight = candidates.get(candidates.size() / 2);
+        final long startNs = System.nanoTime();
         load.run(inFlight, LEAD_IN_MS, longestWarmUpMs, SWEEP_TURN_MS);
+        out.println("  start and warm-up: " + TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNs) + " s");
         if (candidates.size() > 1)
         {
             final Turns<Turn> sweep = Turns.take(candidates.size(), SWEEP_ROUNDS,

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 
@@ -19,6 +20,7 @@ import org.agrona.CloseHelper;
 final class SideProcesses implements Side.Load, AutoCloseable
 {
     private static final long EXIT_S = 15;
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final String title;
     private final StopSignal stop;
@@ -63,7 +65,7 @@ final class SideProcesses implements Side.Load, AutoCloseable
     private String readAnswer() throws IOException
     {
         final BufferedReader in = client.inputReader(StandardCharsets.UTF_8);
-        for (String line = in.readLine(); null != line && !stop.isAsked(); line = in.readLine())
+        for (String line = readLine(in); null != line; line = readLine(in))
         {
             if (line.startsWith(SideMain.ANSWER))
             {
@@ -73,6 +75,16 @@ final class SideProcesses implements Side.Load, AutoCloseable
         }
         throw new IllegalStateException(
             stop.isAsked() ? "stopped by a signal" : "the client of " + title + " has ended");
+    }
+
+    /** Returns null at the end, and soon after a signal, because a warm-up can take minutes. */
+    private String readLine(final BufferedReader in) throws IOException
+    {
+        while (!in.ready() && client.isAlive() && !stop.isAsked())
+        {
+            LockSupport.parkNanos(POLL_NS);
+        }
+        return stop.isAsked() ? null : in.readLine();
     }
 
     /** One call signals all, so that no member waits long for another. */
@@ -89,6 +101,7 @@ final class SideProcesses implements Side.Load, AutoCloseable
     @Override
     public void close()
     {
+        processes = Stream.concat(processes.stream(), client.descendants()).distinct().toList();
         CloseHelper.quietCloseAll(() -> signal("-CONT"), client.getOutputStream());
         client.onExit().completeOnTimeout(client, EXIT_S, TimeUnit.SECONDS).join().destroyForcibly();
         processes.forEach(ProcessHandle::destroyForcibly);
