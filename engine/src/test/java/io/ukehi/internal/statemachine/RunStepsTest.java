@@ -9,6 +9,7 @@ import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.KeyTerms;
 import io.ukehi.internal.storage.ScratchStorage;
 import io.ukehi.log.Durability;
+import io.ukehi.sim.Violation;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.Services;
@@ -56,7 +57,14 @@ class RunStepsTest
     /** For the hunt of planted faults. */
     static void simulate(final long seed)
     {
-        compare(seed);
+        try
+        {
+            compare(seed);
+        }
+        catch (final AssertionError difference)
+        {
+            throw new Violation("the end of a run changes nothing: " + difference.getMessage(), difference);
+        }
     }
 
     /** Returns the number of commands that have continued a run. */
