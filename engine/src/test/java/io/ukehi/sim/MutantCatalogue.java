@@ -241,8 +241,7 @@ final class MutantCatalogue
         add(59, "a message's checksum is not looked at", "internal/aeron/stream/MessageSeal",
             "return length >= MIN_LENGTH &&\n", "return length >= MIN_LENGTH ||\n");
         add(59, "a frame's checksum is not looked at", "internal/segment/EntryFrame",
-            "if (crc(buffer, offset) != computeCrc(crc, buffer, offset, length))",
-            "if (false && crc(buffer, offset) != computeCrc(crc, buffer, offset, length))");
+            "(int)(first >>> Integer.SIZE) == computeCrc(crc, buffer, offset, length)", "true");
     }
 
     private static void tokens()

@@ -29,6 +29,7 @@ public final class Memory
 
     /** Above this length, the JVM's routine is worth its call. */
     private static final int MAX_SHORT_LENGTH = 128;
+    private static final int STRIPE_LENGTH = 4 * Long.BYTES;
     private static final long ARRAY_BASE = UnsafeApi.arrayBaseOffset(byte[].class);
     private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
@@ -200,6 +201,10 @@ public final class Memory
         {
             UnsafeApi.copyMemory(source, from, target, to, length);
         }
+        else if (length >= STRIPE_LENGTH)
+        {
+            moveStripes(source, from, target, to, length);
+        }
         else if (length >= Long.BYTES)
         {
             // The CPU can fetch the first word while it still waits for the length.
@@ -222,6 +227,24 @@ public final class Memory
                 UnsafeApi.putByte(target, to + at, UnsafeApi.getByte(source, from + at));
             }
         }
+    }
+
+    private static void moveStripes(
+        final byte[] source, final long from, final byte[] target, final long to, final int length)
+    {
+        moveStripe(source, from, target, to);
+        for (int at = length; at > STRIPE_LENGTH; at = at - 1 & -STRIPE_LENGTH)
+        {
+            moveStripe(source, from + at - STRIPE_LENGTH, target, to + at - STRIPE_LENGTH);
+        }
+    }
+
+    private static void moveStripe(final byte[] source, final long from, final byte[] target, final long to)
+    {
+        UnsafeApi.putLong(target, to, UnsafeApi.getLong(source, from));
+        UnsafeApi.putLong(target, to + Long.BYTES, UnsafeApi.getLong(source, from + Long.BYTES));
+        UnsafeApi.putLong(target, to + 2 * Long.BYTES, UnsafeApi.getLong(source, from + 2 * Long.BYTES));
+        UnsafeApi.putLong(target, to + 3 * Long.BYTES, UnsafeApi.getLong(source, from + 3 * Long.BYTES));
     }
 
     /** Where a word of a block lies, for {@link #fetch(long[], int)}. */

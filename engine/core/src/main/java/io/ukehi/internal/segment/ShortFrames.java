@@ -1,7 +1,6 @@
 package io.ukehi.internal.segment;
 
 import io.ukehi.internal.bounded.Memory;
-import java.util.Arrays;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -15,13 +14,11 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  * <pre>
  *   0           3         4               8
  *  +-----------+---------+---------------+---------------------------------------------+
- *  | length u24| omitted | CRC32C    i32 | the frame from byte 8 + 8 * omitted on    ...
+ *  | length u24| omitted | CRC32C    i32 | the frame from byte 8 + omitted on        ...
  *  +-----------+---------+---------------+---------------------------------------------+
  * </pre>
- * <b>omitted</b> counts the words of eight bytes after the first that are left out, 0 to 8. Each is the same word of
- * the frame before, or 0 if that was too short for it. But index, token and sequence have risen by one, and the
- * previous checksum is that frame's own. The first frame omits only words that are 0. Each frame keeps its checksum, so
- * the follower verifies the expanded frames like any others.
+ * <b>omitted</b> is 40 if the frame's header {@linkplain FrameRuns continues} the frame before, 64 if its ids do too,
+ * and otherwise 0. Each frame keeps its checksum, so the follower verifies the expanded frames like any others.
  * <p>
  * One thread. Allocates nothing after construction.
  */
@@ -35,17 +32,9 @@ public final class ShortFrames
 
     private static final int OMITTED_SHIFT = 24;
     private static final long OMITTED_BITS = 0xFFL << OMITTED_SHIFT;
-    private static final long LOW_HALF = 0xFFFF_FFFFL;
-
-    /** Term, index, token, time, type with previous checksum, session, sequence, and first unanswered sequence. */
-    private static final int WORDS = 8;
-    /** A bit for each of these words that rises by one. */
-    private static final int RISING_WORDS = 1 << 1 | 1 << 2 | 1 << 6;
-    private static final int TYPE_WORD = EntryFrame.TYPE_OFFSET / Long.BYTES - 1;
 
     private final byte[] bytes = new byte[MAX_LENGTH];
     private final UnsafeBuffer buffer = new UnsafeBuffer(bytes);
-    private final long[] expected = new long[WORDS];
 
     /** Holds the result of the last call from 0 on. */
     public DirectBuffer buffer()
@@ -60,23 +49,32 @@ public final class ShortFrames
         {
             return MALFORMED;
         }
-        Arrays.fill(expected, 0);
+        frames.boundsCheck(offset, length);
+        final byte[] array = frames.byteArray();
+        final long base = frames.addressOffset();
         final int end = offset + length;
+        int lastLength = 0;
         int to = 0;
-        for (int at = offset; at < end;)
+        for (int at = offset; at < end; at += lastLength)
         {
-            final long first = frames.getLong(at, LITTLE_ENDIAN);
+            final long frame = base + at;
+            final long first = EntryFrame.wordAt(array, frame);
             if ((int)first < EntryFrame.HEADER_LENGTH || (int)first > end - at)
             {
                 return MALFORMED;
             }
             final int frameLength = BitUtil.align((int)first, EntryFrame.ALIGNMENT);
-            final int omitted = follow(frames, at, frameLength, first);
-            final int headLength = Long.BYTES * (1 + omitted);
-            Memory.putWord(bytes, to, first | (long)omitted << OMITTED_SHIFT);
-            Memory.read(frames, at + headLength, bytes, to + Long.BYTES, frameLength - headLength);
-            to += Long.BYTES + frameLength - headLength;
-            at += frameLength;
+            int restOffset = Long.BYTES;
+            if (0 != lastLength && FrameRuns.hasNextHeader(array, frame - lastLength, frame))
+            {
+                final boolean hasNextIds = Math.min(lastLength, frameLength) >= FrameRuns.IDS_END &&
+                    FrameRuns.hasNextIds(array, frame - lastLength, frame);
+                restOffset = hasNextIds ? FrameRuns.IDS_END : EntryFrame.HEADER_LENGTH;
+            }
+            Memory.putWord(bytes, to, first | (long)(restOffset - Long.BYTES) << OMITTED_SHIFT);
+            Memory.read(frames, at + restOffset, bytes, to + Long.BYTES, frameLength - restOffset);
+            to += Long.BYTES + frameLength - restOffset;
+            lastLength = frameLength;
         }
         return to;
     }
@@ -88,74 +86,44 @@ public final class ShortFrames
         {
             return MALFORMED;
         }
-        Arrays.fill(expected, 0);
+        final byte[] frames = bytes;
+        final long base = buffer.addressOffset();
         final int end = offset + length;
+        int lastLength = 0;
         int to = 0;
-        for (int at = offset; at < end;)
+        for (int at = offset; at < end; to += lastLength)
         {
             final long marked = shortForm.getLong(at, LITTLE_ENDIAN);
             final long first = marked & ~OMITTED_BITS;
-            final int omitted = (int)marked >>> OMITTED_SHIFT;
+            final int restOffset = Long.BYTES + ((int)marked >>> OMITTED_SHIFT);
             final int frameLength = BitUtil.align((int)first, EntryFrame.ALIGNMENT);
-            final int restLength = frameLength - Long.BYTES * (1 + omitted);
+            final int restLength = frameLength - restOffset;
             at += Long.BYTES;
-            if (omitted > WORDS || (int)first < EntryFrame.HEADER_LENGTH || restLength < 0 || restLength > end - at ||
-                frameLength > MAX_LENGTH - to)
+            if ((int)first < EntryFrame.HEADER_LENGTH || restLength < 0 || restLength > end - at ||
+                frameLength > MAX_LENGTH - to || !restore(frames, base + to, lastLength, restOffset))
             {
                 return MALFORMED;
             }
-            Memory.putWord(bytes, to, first);
-            Memory.read(shortForm, at, bytes, to + frameLength - restLength, restLength);
-            restore(to, frameLength, omitted, first);
+            Memory.putWord(frames, to, first);
+            Memory.read(shortForm, at, frames, to + restOffset, restLength);
             at += restLength;
-            to += frameLength;
+            lastLength = frameLength;
         }
         return to;
     }
 
-    /** Expects the frame after this one. Returns how many words of this one were as expected. */
-    private int follow(final DirectBuffer frames, final int at, final int frameLength, final long first)
+    /** Writes the omitted bytes of a frame, which has room. Returns false if the frame before does not yield them. */
+    private static boolean restore(final byte[] frames, final long frame, final int lastLength, final int restOffset)
     {
-        frames.boundsCheck(at, frameLength);
-        final byte[] array = frames.byteArray();
-        final long address = frames.addressOffset() + at;
-        final long[] words = expected;
-        int omitted = WORDS;
-        // The JIT unrolls a loop with constant bounds.
-        for (int i = WORDS - 1; i >= 0; i--)
+        if (restOffset > lastLength || FrameRuns.IDS_END != restOffset && EntryFrame.HEADER_LENGTH != restOffset)
         {
-            final int place = Long.BYTES * (i + 1);
-            final long word = place < frameLength ? EntryFrame.wordAt(array, address + place) : 0;
-            omitted = place < frameLength && word == words[i] ? omitted : i;
-            words[i] = after(word, i, first);
+            return Long.BYTES == restOffset;
         }
-        return omitted;
-    }
-
-    /** Writes the omitted words of a frame, and expects the frame after it. */
-    private void restore(final int at, final int frameLength, final int omitted, final long first)
-    {
-        final byte[] frames = bytes;
-        final long[] words = expected;
-        for (int i = 0; i < WORDS; i++)
+        FrameRuns.putNextHeader(frames, frame - lastLength, frame);
+        if (FrameRuns.IDS_END == restOffset)
         {
-            final int place = Long.BYTES * (i + 1);
-            long word = words[i];
-            if (i < omitted)
-            {
-                Memory.putWord(frames, at + place, word);
-            }
-            else
-            {
-                word = place < frameLength ? Memory.getWord(frames, at + place) : 0;
-            }
-            words[i] = after(word, i, first);
+            FrameRuns.putNextIds(frames, frame - lastLength, frame);
         }
-    }
-
-    /** What the next frame of a run has in place of a word. The first word of this frame has its checksum. */
-    private static long after(final long word, final int number, final long first)
-    {
-        return TYPE_WORD == number ? first & ~LOW_HALF | word & LOW_HALF : word + (RISING_WORDS >> number & 1);
+        return true;
     }
 }

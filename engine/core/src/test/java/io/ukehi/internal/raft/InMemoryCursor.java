@@ -9,6 +9,8 @@ import static io.ukehi.internal.raft.InMemoryFrames.TIME_OFFSET;
 import static io.ukehi.internal.raft.InMemoryFrames.TOKEN_OFFSET;
 import static io.ukehi.internal.raft.InMemoryFrames.TYPE_OFFSET;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.LongSupplier;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
@@ -101,19 +103,29 @@ final class InMemoryCursor implements EntryCursor
     }
 
     @Override
-    public int peekAlike()
+    public int countAlike(final boolean isOfSession, final int maxCount)
     {
-        final int next = nextPayloadOffset() - HEADER_LENGTH;
-        final boolean isAlike = next < offset + length && type() == bytes.getInt(next + TYPE_OFFSET) &&
-            term() == bytes.getLong(next + TERM_OFFSET) && clusterTimeNs() == bytes.getLong(next + TIME_OFFSET) &&
-            index() + 1 == bytes.getLong(next + INDEX_OFFSET) && token() + 1 == bytes.getLong(next + TOKEN_OFFSET);
-        return isAlike ? bytes.getInt(next) - HEADER_LENGTH : UNLIKE;
+        final int current = frame();
+        final List<Long> first = runOf(isOfSession);
+        int alike = 0;
+        while (alike < maxCount && next() && first.equals(runOf(isOfSession)))
+        {
+            alike++;
+        }
+        frame = current;
+        return alike;
     }
 
-    @Override
-    public int nextPayloadOffset()
+    /** What the current entry shares with the others of its run. */
+    private List<Long> runOf(final boolean isOfSession)
     {
-        return frame() + BitUtil.align(bytes.getInt(frame), ALIGNMENT) + HEADER_LENGTH;
+        final List<Long> shared = new ArrayList<>(List.of((long)type(), term(), clusterTimeNs(), token() - index()));
+        if (isOfSession && payloadLength() >= 24)
+        {
+            final int at = payloadOffset();
+            shared.addAll(List.of(bytes.getLong(at), bytes.getLong(at + 8) - index(), bytes.getLong(at + 16)));
+        }
+        return shared;
     }
 
     @Override

@@ -25,7 +25,7 @@ class ShortFramesTest
         final byte[] shortForm = shorten(frames);
         assertEquals(136 + 9 * 72, shortForm.length);
         assertArrayEquals(Arrays.copyOf(frames, 136), Arrays.copyOf(shortForm, 136));
-        assertArrayEquals(new byte[]{(byte)136, 0, 0, 8}, Arrays.copyOfRange(shortForm, 136, 140));
+        assertArrayEquals(new byte[]{(byte)136, 0, 0, 64}, Arrays.copyOfRange(shortForm, 136, 140));
         assertArrayEquals(frames, expand(shortForm));
     }
 
@@ -68,8 +68,8 @@ class ShortFramesTest
         final byte[] shortForm = shorten(run(count, () -> 16));
         assertEquals(ShortFrames.MAX_LENGTH, expand(shortForm).length);
 
-        final byte[] longer = Arrays.copyOf(shortForm, shortForm.length + 8);
-        System.arraycopy(shortForm, shortForm.length - 8, longer, shortForm.length, 8);
+        final byte[] longer = Arrays.copyOf(shortForm, shortForm.length + 24);
+        System.arraycopy(shortForm, shortForm.length - 24, longer, shortForm.length, 24);
         assertEquals(ShortFrames.MALFORMED, receiver.expand(new UnsafeBuffer(longer), 0, longer.length));
         final byte[] frames = run(count + 1, () -> 16);
         assertEquals(ShortFrames.MALFORMED, sender.shorten(new UnsafeBuffer(frames), 0, frames.length));
