@@ -296,7 +296,7 @@ final class SoleReplica implements ReplicaListener
         final EntryHeader header, final DirectBuffer reply, final int offset, final int length,
         final boolean isProposedHere)
     {
-        committed += isProposedHere ? 1 : 0;
+        committed++;
         replyHash = isLikeAMember ? 31 * replyHash + hashOf(reply, offset, length) : 0;
     }
 

@@ -111,18 +111,10 @@ final class AccountHolders
             length + Integer.BYTES);
     }
 
-    /** The leader that has accepted a command answers it. */
+    /** The leader that has accepted a command without a session answers it. */
     void onApplied(final EntryHeader header, final int fee)
     {
-        if (NO_SESSION == header.sessionId())
-        {
-            acknowledge((int)header.correlationId(), new Result(header.index(), fee));
-        }
-        else if (sequence == header.correlationId() && !isAnswered())
-        {
-            acknowledge(number, new Result(header.index(), fee));
-            endCommand();
-        }
+        acknowledge((int)header.correlationId(), new Result(header.index(), fee));
     }
 
     /** A member answers the client from what its session keeps. */

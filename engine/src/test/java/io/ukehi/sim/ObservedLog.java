@@ -268,8 +268,9 @@ final class ObservedLog implements RaftLog
         if (index > 0)
         {
             Violation.check(index == lastIndex + 1, "entries follow one another", node.id(), index);
-            collect(index, index + run.count() - 1);
-            Violation.check(lastIndex == log.lastIndex(), "a run is limited to what was appended", node.id(), index);
+            Violation.check(
+                index + run.count() - 1 == log.lastIndex(), "a run is limited to what was appended", node.id(), index);
+            collect(index, log.lastIndex());
             if (terms[(int)index - 1] != term)
             {
                 node.world().runs().onEndOfLog(FaultKind.LEADER_CHANGE_IN_RUN, digests[(int)index - 1]);

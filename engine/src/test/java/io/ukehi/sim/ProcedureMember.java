@@ -206,6 +206,16 @@ final class ProcedureMember extends SteppedMember
     }
 
     @Override
+    public void onReplies(
+        final SessionState session, final long firstSequence, final int count, final boolean isProposedHere)
+    {
+        for (int i = 0; isProposedHere && i < count; i++)
+        {
+            world.holders.onRepeated(session, firstSequence + i);
+        }
+    }
+
+    @Override
     public void onRepeated(final SessionState session, final long sequence)
     {
         world.holders.onRepeated(session, sequence);

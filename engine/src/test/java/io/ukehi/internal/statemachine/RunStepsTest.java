@@ -72,8 +72,8 @@ class RunStepsTest
     {
         try (SegmentedLog log = SegmentedLog.open(
             new ScratchStorage(), LogHarness.config(Durability.ASYNC).segmentLength(64 * 1024), () -> 0);
-            Member single = new Member(log);
-            Member inRuns = new Member(log))
+            Member single = new Member(log, 0 == seed % 2);
+            Member inRuns = new Member(log, 0 == seed % 2))
         {
             new Writer(log, single, new SplittableRandom(seed)).write();
             inRuns.catchUp();
@@ -170,17 +170,19 @@ class RunStepsTest
         private final List<List<Object>> told = new ArrayList<>();
         private final SegmentedLog log;
         private final CommandApplier applier;
+        private final boolean isFrozen;
         private Services services;
         private boolean isSnapshotFull;
         private int continued;
 
-        Member(final SegmentedLog log)
+        Member(final SegmentedLog log, final boolean isFrozen)
         {
+            this.isFrozen = isFrozen;
             this.log = log;
             applier = new CommandApplier(log, this, this, 1024);
             applier.watchBy(this);
             applier.start();
-            applier.frozen(true);
+            applier.frozen(isFrozen);
         }
 
         void catchUp()
@@ -218,7 +220,7 @@ class RunStepsTest
             {
                 services.close(header.sessionId());
             }
-            isSnapshotFull = FILL_SNAPSHOT == action;
+            isSnapshotFull = isFrozen && FILL_SNAPSHOT == action;
             if (WRAP_REPLY == action)
             {
                 reply.buffer(0).wrap(new byte[1024]);
