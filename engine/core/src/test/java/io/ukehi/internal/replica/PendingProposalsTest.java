@@ -283,4 +283,20 @@ class PendingProposalsTest
                 !"abandoned".equals(end) || correlation % 1000 >= lastTerm, "nothing waits in vain"));
         }
     }
+
+    @Test
+    void shouldEndEachCommandOfARunOnceWhenLeadershipEndsInIt()
+    {
+        final List<Long> ended = new ArrayList<>();
+        final PendingProposals.Sink sink = (sessionId, correlationId) -> ended.add(correlationId);
+        final PendingProposals some = new PendingProposals(8, 1000);
+        some.add(5, 2, SESSION, 11, 6, 600);
+        assertTrue(some.onApplied(5, 2, 2, sink));
+        some.putAside();
+        assertEquals(4, some.size());
+        assertTrue(some.onApplied(7, 2, 2, sink));
+        assertFalse(some.onApplied(9, 2, 3, sink));
+        assertEquals(List.of(15L, 16L), ended.stream().sorted().toList());
+        assertTrue(some.hasRoom(8, 1000));
+    }
 }
