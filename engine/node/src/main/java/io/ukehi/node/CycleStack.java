@@ -23,9 +23,16 @@ record CycleStack(List<StackTraceElement> frames, boolean isRunnable)
         "sun\\.nio\\.ch\\.\\w*FileDispatcherImpl\\.lock0");
     private static final String SNAPSHOTS = "io.ukehi.internal.replica.ReplicaSnapshots";
 
-    /** Initializes this class. If that happened first while the heap is full, the class would be unusable for ever. */
+    /**
+     * Initializes this class, and the classes of the JDK that it uses. A class that is first initialized while the heap
+     * is full stays unusable, also for the program.
+     */
     static void prepare()
     {
+        final CycleStack stack = new CycleStack(whole(Thread.currentThread()).frames.subList(0, 1), true);
+        stack.hasMovedSince(stack);
+        stack.isInCommand();
+        stack.place();
     }
 
     /** @param thread that runs the cycle; null if there is none. */

@@ -42,6 +42,8 @@ public final class Admission
     {
         this.maxCount = maxCount;
         this.exceptions = exceptions;
+        // The first signal allocates while the JVM links it, and a client must be able to close with a full heap.
+        signal(false);
     }
 
     /**
@@ -138,19 +140,28 @@ public final class Admission
         freed.addAndGet(ONE_CALL + length);
         if (isAwaited)
         {
-            lock.lock();
-            isAwaited = false;
-            hasRoom.signalAll();
-            lock.unlock();
+            signal(false);
         }
     }
 
     void close()
     {
+        signal(true);
+    }
+
+    private void signal(final boolean isClosing)
+    {
         lock.lock();
-        isClosed = true;
-        hasRoom.signalAll();
-        lock.unlock();
+        try
+        {
+            isClosed |= isClosing;
+            hasRoom.signalAll();
+            isAwaited = false;
+        }
+        finally
+        {
+            lock.unlock();
+        }
     }
 
     /** Closes, and gives all later refusals a cause. */
