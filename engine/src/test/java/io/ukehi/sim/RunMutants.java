@@ -32,7 +32,7 @@ final class RunMutants
             new Mutant("runs: the commands beyond the end of a segment count as appended", 130,
                 "internal/log/SegmentedLog", "run.limit(count);", ""),
             new Mutant("runs: one goes on across a change of leader", 129, "internal/segment/FrameRuns",
-                "wordAt(array, next + TERM_OFFSET) == wordAt(array, last + TERM_OFFSET)", "true").huntedBy(RANDOM_LOGS),
+                "step(array, last, next, TERM_OFFSET) | ", "").huntedBy(RANDOM_LOGS),
             new Mutant("runs: the frames have no chain that recovery can follow after a crash", 130,
                 "internal/log/SegmentedLog", "clusterTimeNs, type, frameCrc);", "clusterTimeNs, type, tail.crc());"));
     }

@@ -229,14 +229,21 @@ public final class Memory
         }
     }
 
+    /** Copies up to four stripes. A loop would make the JIT save its registers for a safepoint. */
     private static void moveStripes(
         final byte[] source, final long from, final byte[] target, final long to, final int length)
     {
+        final int last = length - STRIPE_LENGTH;
         moveStripe(source, from, target, to);
-        for (int at = length; at > STRIPE_LENGTH; at = at - 1 & -STRIPE_LENGTH)
+        if (last > STRIPE_LENGTH)
         {
-            moveStripe(source, from + at - STRIPE_LENGTH, target, to + at - STRIPE_LENGTH);
+            moveStripe(source, from + STRIPE_LENGTH, target, to + STRIPE_LENGTH);
         }
+        if (last > 2 * STRIPE_LENGTH)
+        {
+            moveStripe(source, from + 2 * STRIPE_LENGTH, target, to + 2 * STRIPE_LENGTH);
+        }
+        moveStripe(source, from + last, target, to + last);
     }
 
     private static void moveStripe(final byte[] source, final long from, final byte[] target, final long to)

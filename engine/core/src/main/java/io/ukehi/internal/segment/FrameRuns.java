@@ -1,16 +1,15 @@
 package io.ukehi.internal.segment;
 
-import org.agrona.BitUtil;
-import org.agrona.DirectBuffer;
-
 import static io.ukehi.internal.segment.EntryFrame.HEADER_LENGTH;
 import static io.ukehi.internal.segment.EntryFrame.INDEX_OFFSET;
 import static io.ukehi.internal.segment.EntryFrame.TERM_OFFSET;
 import static io.ukehi.internal.segment.EntryFrame.TIME_OFFSET;
 import static io.ukehi.internal.segment.EntryFrame.TOKEN_OFFSET;
 import static io.ukehi.internal.segment.EntryFrame.TYPE_OFFSET;
-import static io.ukehi.internal.segment.EntryFrame.putWordAt;
 import static io.ukehi.internal.segment.EntryFrame.wordAt;
+
+import org.agrona.BitUtil;
+import org.agrona.DirectBuffer;
 
 /**
  * Knows what a frame in a run of commands shares with the frame before. Its <b>header</b> continues that frame if it
@@ -18,17 +17,24 @@ import static io.ukehi.internal.segment.EntryFrame.wordAt;
  * <b>ids</b>, the first three words of its payload, continue it if they name the same session, the next sequence and
  * the same first unanswered sequence.
  * <p>
- * The methods with addresses check no bounds: their callers have checked both frames.
+ * The loops here and in {@link ShortFrames} name each field themselves. While a node warms up under load, the JIT may
+ * take the calls in a helper for rare ones and never inline them, which cost a tenth of the throughput.
  */
 public final class FrameRuns
 {
     /** The length of the header and the ids. */
     static final int IDS_END = HEADER_LENGTH + 3 * Long.BYTES;
 
-    private static final int SESSION_OFFSET = HEADER_LENGTH;
-    private static final int SEQUENCE_OFFSET = SESSION_OFFSET + Long.BYTES;
-    private static final int FIRST_UNANSWERED_OFFSET = SEQUENCE_OFFSET + Long.BYTES;
+    static final int SESSION_OFFSET = HEADER_LENGTH;
+    static final int SEQUENCE_OFFSET = SESSION_OFFSET + Long.BYTES;
+    static final int FIRST_UNANSWERED_OFFSET = SEQUENCE_OFFSET + Long.BYTES;
     private static final long LOW_HALF = 0xFFFF_FFFFL;
+
+    /** What the ids of a counted frame must be: those that continue the frame before, other ones, or either. */
+    enum Ids
+    {
+        NEXT, OTHER, ANY
+    }
 
     private FrameRuns()
     {
@@ -38,64 +44,49 @@ public final class FrameRuns
     public static int count(
         final DirectBuffer buffer, final int offset, final int limit, final boolean isWithIds, final int maxCount)
     {
+        return count(buffer, offset, limit, isWithIds ? Ids.NEXT : Ids.ANY, maxCount);
+    }
+
+    static int count(final DirectBuffer buffer, final int offset, final int limit, final Ids ids, final int maxCount)
+    {
         buffer.boundsCheck(offset, limit - offset);
         final byte[] array = buffer.byteArray();
         final long end = buffer.addressOffset() + limit;
-        final int minLength = isWithIds ? IDS_END : HEADER_LENGTH;
-        long last = buffer.addressOffset() + offset;
-        final int firstLength = EntryFrame.length(buffer, offset);
-        long next = firstLength < minLength ? end : last + BitUtil.align((long)firstLength, EntryFrame.ALIGNMENT);
+        long last = EntryFrame.addressOf(buffer, offset);
+        long lastWord = wordAt(array, last);
         int count = 0;
-        while (end - next >= minLength && count != maxCount)
+        for (; count != maxCount && (int)lastWord >= HEADER_LENGTH; count++)
         {
-            final long length = (int)wordAt(array, next);
-            if (length < minLength || length > end - next || !hasNextHeader(array, last, next) ||
-                isWithIds && !hasNextIds(array, last, next))
+            final long next = last + BitUtil.align(lastWord & LOW_HALF, EntryFrame.ALIGNMENT);
+            final long word = end - next < HEADER_LENGTH ? 0 : wordAt(array, next);
+            if ((int)word < HEADER_LENGTH || (int)word > end - next || 0 != (
+                step(array, last, next, TERM_OFFSET) | step(array, last, next, TIME_OFFSET) |
+                step(array, last, next, INDEX_OFFSET) - 1 | step(array, last, next, TOKEN_OFFSET) - 1 |
+                wordAt(array, next + TYPE_OFFSET) - nextTypeWord(lastWord, wordAt(array, last + TYPE_OFFSET))))
+            {
+                break;
+            }
+            if (Ids.ANY != ids && (Ids.NEXT == ids) != (Math.min((int)lastWord, (int)word) >= IDS_END && 0 == (
+                step(array, last, next, SESSION_OFFSET) | step(array, last, next, SEQUENCE_OFFSET) - 1 |
+                step(array, last, next, FIRST_UNANSWERED_OFFSET))))
             {
                 break;
             }
             last = next;
-            next += BitUtil.align(length, EntryFrame.ALIGNMENT);
-            count++;
+            lastWord = word;
         }
         return count;
     }
 
-    static boolean hasNextHeader(final byte[] array, final long last, final long next)
+    /** By how much a field has grown from one frame to the next. */
+    private static long step(final byte[] array, final long last, final long next, final long fieldOffset)
     {
-        return wordAt(array, next + TIME_OFFSET) == wordAt(array, last + TIME_OFFSET) &&
-            wordAt(array, next + TERM_OFFSET) == wordAt(array, last + TERM_OFFSET) &&
-            wordAt(array, next + INDEX_OFFSET) == wordAt(array, last + INDEX_OFFSET) + 1 &&
-            wordAt(array, next + TOKEN_OFFSET) == wordAt(array, last + TOKEN_OFFSET) + 1 &&
-            wordAt(array, next + TYPE_OFFSET) == typeAndChecksum(array, last);
+        return wordAt(array, next + fieldOffset) - wordAt(array, last + fieldOffset);
     }
 
-    /** Writes all of a header but its length and checksum. */
-    static void putNextHeader(final byte[] array, final long last, final long next)
+    /** The word with the type and the previous checksum, from that word and the first one of the frame before. */
+    static long nextTypeWord(final long firstWord, final long typeWord)
     {
-        putWordAt(array, next + TERM_OFFSET, wordAt(array, last + TERM_OFFSET));
-        putWordAt(array, next + INDEX_OFFSET, wordAt(array, last + INDEX_OFFSET) + 1);
-        putWordAt(array, next + TOKEN_OFFSET, wordAt(array, last + TOKEN_OFFSET) + 1);
-        putWordAt(array, next + TIME_OFFSET, wordAt(array, last + TIME_OFFSET));
-        putWordAt(array, next + TYPE_OFFSET, typeAndChecksum(array, last));
-    }
-
-    private static long typeAndChecksum(final byte[] array, final long frame)
-    {
-        return wordAt(array, frame) & ~LOW_HALF | wordAt(array, frame + TYPE_OFFSET) & LOW_HALF;
-    }
-
-    static boolean hasNextIds(final byte[] array, final long last, final long next)
-    {
-        return wordAt(array, next + SESSION_OFFSET) == wordAt(array, last + SESSION_OFFSET) &&
-            wordAt(array, next + SEQUENCE_OFFSET) == wordAt(array, last + SEQUENCE_OFFSET) + 1 &&
-            wordAt(array, next + FIRST_UNANSWERED_OFFSET) == wordAt(array, last + FIRST_UNANSWERED_OFFSET);
-    }
-
-    static void putNextIds(final byte[] array, final long last, final long next)
-    {
-        putWordAt(array, next + SESSION_OFFSET, wordAt(array, last + SESSION_OFFSET));
-        putWordAt(array, next + SEQUENCE_OFFSET, wordAt(array, last + SEQUENCE_OFFSET) + 1);
-        putWordAt(array, next + FIRST_UNANSWERED_OFFSET, wordAt(array, last + FIRST_UNANSWERED_OFFSET));
+        return firstWord & ~LOW_HALF | typeWord & LOW_HALF;
     }
 }

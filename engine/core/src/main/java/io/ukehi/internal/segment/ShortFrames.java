@@ -1,11 +1,13 @@
 package io.ukehi.internal.segment;
 
+import static io.ukehi.internal.segment.EntryFrame.putWordAt;
+import static io.ukehi.internal.segment.EntryFrame.wordAt;
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
 import io.ukehi.internal.bounded.Memory;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
-
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * Shortens consecutive frames for their way to a follower, and expands them there to the same bytes. In a run of
@@ -30,6 +32,8 @@ public final class ShortFrames
     /** Instead of a length: the bytes are no whole frames, or too many. */
     public static final int MALFORMED = -1;
 
+    /** So many counted frames are still in the CPU's first cache when they are copied. */
+    private static final int MAX_COUNT = 64;
     private static final int OMITTED_SHIFT = 24;
     private static final long OMITTED_BITS = 0xFFL << OMITTED_SHIFT;
 
@@ -53,28 +57,27 @@ public final class ShortFrames
         final byte[] array = frames.byteArray();
         final long base = frames.addressOffset();
         final int end = offset + length;
-        int lastLength = 0;
+        int restOffset = Long.BYTES;
         int to = 0;
-        for (int at = offset; at < end; at += lastLength)
+        // The variable left counts the frames that have the present restOffset.
+        for (int at = offset, left = 1, frameLength; at < end; at += frameLength)
         {
-            final long frame = base + at;
-            final long first = EntryFrame.wordAt(array, frame);
+            final long first = wordAt(array, base + at);
             if ((int)first < EntryFrame.HEADER_LENGTH || (int)first > end - at)
             {
                 return MALFORMED;
             }
-            final int frameLength = BitUtil.align((int)first, EntryFrame.ALIGNMENT);
-            int restOffset = Long.BYTES;
-            if (0 != lastLength && FrameRuns.hasNextHeader(array, frame - lastLength, frame))
-            {
-                final boolean hasNextIds = Math.min(lastLength, frameLength) >= FrameRuns.IDS_END &&
-                    FrameRuns.hasNextIds(array, frame - lastLength, frame);
-                restOffset = hasNextIds ? FrameRuns.IDS_END : EntryFrame.HEADER_LENGTH;
-            }
+            frameLength = BitUtil.align((int)first, EntryFrame.ALIGNMENT);
             Memory.putWord(bytes, to, first | (long)(restOffset - Long.BYTES) << OMITTED_SHIFT);
             Memory.read(frames, at + restOffset, bytes, to + Long.BYTES, frameLength - restOffset);
             to += Long.BYTES + frameLength - restOffset;
-            lastLength = frameLength;
+            if (0 == --left)
+            {
+                final int withIds = FrameRuns.count(frames, at, end, FrameRuns.Ids.NEXT, MAX_COUNT);
+                left = withIds > 0 ? withIds : FrameRuns.count(frames, at, end, FrameRuns.Ids.OTHER, MAX_COUNT);
+                restOffset = withIds > 0 ? FrameRuns.IDS_END : left > 0 ? EntryFrame.HEADER_LENGTH : Long.BYTES;
+                left = Math.max(1, left);
+            }
         }
         return to;
     }
@@ -100,9 +103,26 @@ public final class ShortFrames
             final int restLength = frameLength - restOffset;
             at += Long.BYTES;
             if ((int)first < EntryFrame.HEADER_LENGTH || restLength < 0 || restLength > end - at ||
-                frameLength > MAX_LENGTH - to || !restore(frames, base + to, lastLength, restOffset))
+                frameLength > MAX_LENGTH - to || !canOmit(restOffset, lastLength))
             {
                 return MALFORMED;
+            }
+            final long next = base + to;
+            final long last = next - lastLength;
+            if (restOffset >= EntryFrame.HEADER_LENGTH)
+            {
+                restore(frames, last, next, EntryFrame.TERM_OFFSET, 0);
+                restore(frames, last, next, EntryFrame.INDEX_OFFSET, 1);
+                restore(frames, last, next, EntryFrame.TOKEN_OFFSET, 1);
+                restore(frames, last, next, EntryFrame.TIME_OFFSET, 0);
+                putWordAt(frames, next + EntryFrame.TYPE_OFFSET,
+                    FrameRuns.nextTypeWord(wordAt(frames, last), wordAt(frames, last + EntryFrame.TYPE_OFFSET)));
+            }
+            if (FrameRuns.IDS_END == restOffset)
+            {
+                restore(frames, last, next, FrameRuns.SESSION_OFFSET, 0);
+                restore(frames, last, next, FrameRuns.SEQUENCE_OFFSET, 1);
+                restore(frames, last, next, FrameRuns.FIRST_UNANSWERED_OFFSET, 0);
             }
             Memory.putWord(frames, to, first);
             Memory.read(shortForm, at, frames, to + restOffset, restLength);
@@ -112,18 +132,16 @@ public final class ShortFrames
         return to;
     }
 
-    /** Writes the omitted bytes of a frame, which has room. Returns false if the frame before does not yield them. */
-    private static boolean restore(final byte[] frames, final long frame, final int lastLength, final int restOffset)
+    /** Whether the frame before yields the omitted bytes. */
+    private static boolean canOmit(final int restOffset, final int lastLength)
     {
-        if (restOffset > lastLength || FrameRuns.IDS_END != restOffset && EntryFrame.HEADER_LENGTH != restOffset)
-        {
-            return Long.BYTES == restOffset;
-        }
-        FrameRuns.putNextHeader(frames, frame - lastLength, frame);
-        if (FrameRuns.IDS_END == restOffset)
-        {
-            FrameRuns.putNextIds(frames, frame - lastLength, frame);
-        }
-        return true;
+        return Long.BYTES == restOffset ||
+            restOffset <= lastLength && (FrameRuns.IDS_END == restOffset || EntryFrame.HEADER_LENGTH == restOffset);
+    }
+
+    private static void restore(
+        final byte[] frames, final long last, final long next, final long fieldOffset, final long step)
+    {
+        putWordAt(frames, next + fieldOffset, wordAt(frames, last + fieldOffset) + step);
     }
 }
