@@ -10,13 +10,16 @@ import org.agrona.concurrent.UnsafeBuffer;
 /** A file of a {@link SimDisk} opened by somebody: to be read it stands on the page cache, to be written on a copy. */
 final class SimDiskHandle implements StorageFile
 {
+    /** Stands for what the memory of a recycled file has held before. */
+    private static final byte OLD_BYTE = 0x55;
+
     private final SimDisk disk;
     private final String name;
     private final SimDiskFile file;
     private final Storage.Mapping mapping;
     private final byte[] memory;
     private final UnsafeBuffer buffer;
-    /** Up to here its memory holds nothing of what it held in an earlier use. */
+    /** A recycled file is allocated up to here. */
     private int clearedTo;
     /** After it the file holds what it held in an earlier use. */
     private int reachedTo;
@@ -103,7 +106,10 @@ final class SimDiskHandle implements StorageFile
         {
             file.write(new byte[clearedTo + length], clearedTo, length, isLost);
         }
-        Arrays.fill(memory, clearedTo, clearedTo + length, (byte)0);
+        for (int at = clearedTo; at < clearedTo + length; at++)
+        {
+            memory[at] = mapping.isUnsynced() || at < PAGE_LENGTH ? 0 : OLD_BYTE;
+        }
         clearedTo += length;
         return memory.length - clearedTo;
     }
@@ -182,6 +188,7 @@ final class SimDiskHandle implements StorageFile
     {
         if (reachedTo < memory.length)
         {
+            Arrays.fill(memory, reachedTo, memory.length, (byte)0);
             write(reachedTo, memory.length - reachedTo);
         }
     }

@@ -47,7 +47,7 @@ class HelperIdleTest
                 System::nanoTime);
             final HelperIdle idle = HelperIdle.ofFlusher(
                 log.flusher().isBatching(), () -> 0, Long.MAX_VALUE, () -> Long.MAX_VALUE,
-                log.flusher()::isWaitedFor, () -> {});
+                log.flusher()::isWaitedFor);
             log.flusher().waker(idle::wake);
             final AgentRunner runner = new AgentRunner(idle, failure::set, null, log.flusher());
             try

@@ -13,8 +13,7 @@ import org.agrona.CloseHelper;
 /**
  * A new file of a {@link FileStorage}, mapped privately, for changes at any place. It is never read from the disk.
  * <p>
- * It is allocated by writes of one page each. The page cache tracks changes in units as large as the write that created
- * them, and an fsync writes whole units: after writes of 1 MiB, a store of 8 bytes fsyncs 1 MiB.
+ * It is allocated by writes of one page each, so that the page cache keeps it in small units: see {@link StagedFile}.
  */
 final class MappedFile extends ChannelFile
 {

@@ -111,9 +111,9 @@ public interface Storage extends AutoCloseable
 
     /**
      * Turns an old file into a new one, for use like a created file. It keeps its room on the disk and its pages in
-     * memory, which cost more than writing to them. Its {@link StorageFile#buffer()} has zeros where it was allocated.
-     * The file itself keeps its old bytes until they are overwritten. If {@link Mapping#isUnsynced()}, allocation
-     * overwrites them with zeros.
+     * memory, which cost more than writing to them. The file keeps its old bytes until they are overwritten, and its
+     * {@link StorageFile#buffer()} may have any bytes after the first page. If {@link Mapping#isUnsynced()}, allocation
+     * overwrites both with zeros.
      * <p>
      * What survives a power cut: the file, under the old name or the new one. Its first {@link StorageFile#PAGE_LENGTH}
      * bytes are durably zeros before it gets the new name. After them there may be any mixture of old and new bytes

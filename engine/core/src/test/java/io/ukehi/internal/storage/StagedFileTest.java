@@ -121,9 +121,9 @@ class StagedFileTest
             assertArrayEquals(old, contents("new"));
             assertEquals(LENGTH - 3 * PAGE, file.allocate(3 * PAGE));
             assertEquals(0, file.allocate(LENGTH));
-            final byte[] memory = new byte[LENGTH];
+            final byte[] memory = new byte[mapping.isUnsynced() ? LENGTH : PAGE];
             file.buffer().getBytes(0, memory);
-            assertArrayEquals(new byte[LENGTH], memory);
+            assertArrayEquals(new byte[memory.length], memory);
             use.accept(file);
         }
         return contents("new");
