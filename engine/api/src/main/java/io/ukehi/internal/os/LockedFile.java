@@ -104,6 +104,11 @@ public final class LockedFile implements Closeable
      */
     private static boolean mayBeOpen(final Object key)
     {
+        // Each new media driver tries the locks of all others, so the search would slow down a process with many.
+        if (OPEN.stream().anyMatch(file -> key.equals(file.key) && file.channel.isOpen()))
+        {
+            return true;
+        }
         final File[] descriptors = new File("/proc/self/fd").listFiles();
         return null == descriptors || 0 == descriptors.length ||
             Arrays.stream(descriptors).anyMatch(descriptor -> mayLeadTo(key, descriptor.toPath()));
