@@ -11,7 +11,8 @@ import java.util.stream.Stream;
 
 /**
  * The JVM flags of Aeron Cluster in a {@link Comparison}. They add to the lengths of {@link Drivers} what Aeron's own
- * benchmarks set (github.com/aeron-io/benchmarks), as far as the machine has CPUs and socket buffers for it.
+ * benchmarks set (github.com/aeron-io/benchmarks), and the lengths that were fastest in a search, as far as the
+ * machine has CPUs and socket buffers for them.
  *
  * @param cpus          of the machine.
  * @param receiveLength the bytes of a socket's receive buffer that the kernel grants, up to {@link #SOCKET_LENGTH}.
@@ -25,7 +26,7 @@ record AeronTuning(int cpus, int receiveLength, int sendLength)
     static final String ARCHIVE_THREADING = "aeron.archive.threading.mode";
     /** The benchmark's own property: whether the thread of the load also runs its client's media driver. */
     static final String CLIENT_INVOKER = "aeron.bench.client.invoker";
-    static final int SOCKET_LENGTH = 2 * 1024 * 1024;
+    static final int SOCKET_LENGTH = 4 * 1024 * 1024;
 
     /** Four drivers, the load, and three times an archive, a consensus module and a service. */
     private static final int SHARED_THREADS = 14;
@@ -79,13 +80,16 @@ record AeronTuning(int cpus, int receiveLength, int sendLength)
         properties.put("aeron.socket.so_rcvbuf", Integer.toString(receiveLength));
         // A window that is wider than the socket's buffer would lose datagrams.
         properties.put("aeron.rcv.initial.window.length", Integer.toString(receiveLength));
-        properties.put(TERM_LENGTH, "8m");
-        // The short terms of the control streams allow no more, also if the user chooses longer datagrams.
+        properties.put(TERM_LENGTH, "32m");
+        // Only loopback carries such datagrams whole, but they gain more than any other setting.
+        properties.put("aeron.mtu.length", "65504");
+        // The short terms of the control streams allow no more.
         properties.put("aeron.archive.control.mtu.length", "8k");
-        // The archive syncs after each write, so one write should take all that waits: at most half a term.
+        properties.put("aeron.cluster.consensus.channel", "aeron:udp?term-length=64k|mtu=8k");
+        // The archive syncs after each write, so one write should take all that waits: at most a window.
         properties.put("aeron.archive.file.io.max.length", "4m");
-        properties.put("aeron.cluster.ingress.fragment.limit", "256");
-        properties.put("aeron.cluster.log.fragment.limit", "256");
+        properties.put("aeron.cluster.ingress.fragment.limit", "4096");
+        properties.put("aeron.cluster.log.fragment.limit", "4096");
     }
 
     /** Threads spin only if each has a CPU, and one is left for the kernel and the compilers. */

@@ -57,7 +57,7 @@ final class Comparison implements Callable<Integer>
     @Option(names = "--rounds", defaultValue = "7", description = "The turns of each system, of one second each.")
     private int rounds;
 
-    @Option(names = "--warmup", paramLabel = "TIME", defaultValue = "30s", converter = SecondsConverter.class,
+    @Option(names = "--warmup", paramLabel = "TIME", defaultValue = "90s", converter = SecondsConverter.class,
         description = "The longest warm-up of each system. It ends sooner when the JVMs' compilers are quiet.")
     private int warmUpS;
 
