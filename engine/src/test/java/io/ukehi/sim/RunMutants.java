@@ -33,6 +33,12 @@ final class RunMutants
                 "internal/log/SegmentedLog", "run.limit(count);", ""),
             new Mutant("runs: one goes on across a change of leader", 129, "internal/segment/FrameRuns",
                 "step(array, last, next, TERM_OFFSET) | ", "").huntedBy(RANDOM_LOGS),
+            new Mutant("runs: their padding keeps the old bytes of recycled memory", 130, "internal/log/SegmentedLog",
+                "buffer.putLong(position + EntryFrame.alignedLength(length) - Long.BYTES, 0);", ""),
+            new Mutant("runs: one that a crash has torn is taken for damage", 49, "internal/segment/NativeSegmentScan",
+                "isVouched = ", "isVouched = RecoveryTable.Place.BAD_CRC == found && " +
+                "io.ukehi.internal.raft.EntryType.SESSION_COMMAND == EntryFrame.type(buffer, at) && " +
+                "EntryFrame.clusterTimeNs(buffer, at) == tail.clusterTimeNs() || "),
             new Mutant("runs: the frames have no chain that recovery can follow after a crash", 130,
                 "internal/log/SegmentedLog", "clusterTimeNs, type, frameCrc);", "clusterTimeNs, type, tail.crc());"));
     }
