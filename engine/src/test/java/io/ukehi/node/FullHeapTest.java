@@ -429,6 +429,9 @@ class FullHeapTest
 
     private static Jvm jvm(final String collector)
     {
-        return Jvm.brief("-Xmx160m", "-XX:MaxDirectMemorySize=512m", "-XX:+Use" + collector + "GC");
+        // After many vain collections, G1's overhead limit may refuse the test an allocation in an emptied heap.
+        return Jvm.brief(
+            "-Xmx160m", "-XX:MaxDirectMemorySize=512m", "-XX:+Use" + collector + "GC",
+            "-XX:" + ("G1".equals(collector) ? "-" : "+") + "UseGCOverheadLimit");
     }
 }

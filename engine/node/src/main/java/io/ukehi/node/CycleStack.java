@@ -29,7 +29,7 @@ record CycleStack(List<StackTraceElement> frames, boolean isRunnable)
      */
     static void prepare()
     {
-        final CycleStack stack = new CycleStack(whole(Thread.currentThread()).frames.subList(0, 1), true);
+        final CycleStack stack = new CycleStack(whole(Thread.currentThread()).frames.stream().limit(1).toList(), true);
         stack.hasMovedSince(stack);
         stack.isInCommand();
         stack.place();
