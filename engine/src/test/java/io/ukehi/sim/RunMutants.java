@@ -35,10 +35,10 @@ final class RunMutants
                 "step(array, last, next, TERM_OFFSET) | ", "").huntedBy(RANDOM_LOGS),
             new Mutant("runs: their padding keeps the old bytes of recycled memory", 130, "internal/log/SegmentedLog",
                 "buffer.putLong(position + EntryFrame.alignedLength(length) - Long.BYTES, 0);", ""),
-            new Mutant("runs: one that a crash has torn is taken for damage", 49, "internal/segment/NativeSegmentScan",
-                "isVouched = ", "isVouched = RecoveryTable.Place.BAD_CRC == found && " +
-                "io.ukehi.internal.raft.EntryType.SESSION_COMMAND == EntryFrame.type(buffer, at) && " +
-                "EntryFrame.clusterTimeNs(buffer, at) == tail.clusterTimeNs() || "),
+            new Mutant("runs: one counts as durable although a crash can still cut it", 51,
+                "internal/log/SegmentWriter", "segment.file().fsync();\n        final long nowNs",
+                "if (0 == io.ukehi.internal.segment.FrameRuns.count(segment.buffer(), offset, end, true, 1)) " +
+                "segment.file().fsync(); final long nowNs"),
             new Mutant("runs: the frames have no chain that recovery can follow after a crash", 130,
                 "internal/log/SegmentedLog", "clusterTimeNs, type, frameCrc);", "clusterTimeNs, type, tail.crc());"));
     }
