@@ -255,7 +255,8 @@ class LocalClientTest
             {
                 try (UkehiClient client = UkehiClient.connect(context))
                 {
-                    assertTrue(isByIpc(client, node));
+                    // The counters of the earlier client may vanish between two readings, which lowers their sum.
+                    await(() -> isByIpc(client, node));
                 }
             }
         }
