@@ -182,12 +182,17 @@ final class Introductions
             return;
         }
         peer.epochDifferenceNs = introduction.epochNs - state.epochNs();
-        final boolean isOff = Math.abs(peer.epochDifferenceNs) > CLOCK_TOLERANCE_NS;
-        if (isOff && !peer.isClockOff)
+        // The immediate answer to a member that replays its log returns no time, and may wait until the replay ends.
+        // It is good enough for the median, but not for an alarm, unless its release sends no times at all.
+        if (0 != introduction.echoNs || 0 == introduction.sentNs)
         {
-            state.cluster.onClockDifference(peer.id, peer.epochDifferenceNs);
+            final boolean isOff = Math.abs(peer.epochDifferenceNs) > CLOCK_TOLERANCE_NS;
+            if (isOff && !peer.isClockOff)
+            {
+                state.cluster.onClockDifference(peer.id, peer.epochDifferenceNs);
+            }
+            peer.isClockOff = isOff;
         }
-        peer.isClockOff = isOff;
         state.wallCorrectionNs = state.peers.middleDifferenceNs();
     }
 

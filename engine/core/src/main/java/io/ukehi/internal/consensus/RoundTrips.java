@@ -75,9 +75,10 @@ final class RoundTrips
         {
             return isAnswer;
         }
-        // Two clocks that run differently may make a short round trip negative.
+        // Two clocks that run differently may make a short round trip negative. A sample far below 0 shows that a
+        // member stood still between the reading of its clock and that of a message.
         final long sampleNs = Math.max(0, nowNs - said.echoNs);
-        if (sampleNs > MAX_NS)
+        if (Math.abs(nowNs - said.echoNs) > MAX_NS)
         {
             return false;
         }

@@ -258,6 +258,34 @@ class RunIdsTest
         assertEquals(List.of("clock of 2 by " + 3_600_000 * MS), solo.operator.heard);
     }
 
+    @Test
+    void shouldBlameNoClockForAnAnswerThatHasWaitedDuringTheReplay()
+    {
+        start();
+        final Introduction answer = solo.introductionOf(2, 1);
+        answer.epochNs -= 20_000 * MS;
+        answer.sentNs = 7;
+        answer.echoNs = 0;
+        assertTrue(solo.raft.onIntroduction(2, answer));
+        assertEquals(List.of(), solo.operator.heard);
+    }
+
+    @Test
+    void shouldBlameNoClockForAnAnswerThatIsLaterThanTheCycleWhichReadsIt()
+    {
+        start();
+        final Introduction answer = solo.introductionOf(2, 1);
+        answer.epochNs += 20_000 * MS;
+        answer.sentNs = 7;
+        answer.echoNs = solo.nowNs + 20_000 * MS;
+        assertTrue(solo.raft.onIntroduction(2, answer));
+        assertEquals(List.of(), solo.operator.heard);
+
+        answer.echoNs = solo.nowNs - 1;
+        solo.raft.onIntroduction(2, answer);
+        assertEquals(List.of("clock of 2 by " + 20_000 * MS), solo.operator.heard);
+    }
+
     /** A node that holds another log than the configuration names has forgotten what it promised. */
     @Test
     void shouldCountNeitherVotesNorAcknowledgementsOfAMemberWithAnotherLog()
