@@ -170,6 +170,10 @@ final class ClusterReporter implements ClusterListener
     @Override
     public void onLittleTimerMemory(final int capacity, final int timerLimit)
     {
+        if (isNearly(capacity, timerLimit))
+        {
+            return;
+        }
         report.accept("member " + memberId + " has room for " + capacity + " pending timers, and its group may hold " +
             timerLimit + ": the member may run out of heap. Give it the heap (-Xmx) and the ukehi.timer.limit of the " +
             "others. The limit falls when no member has room for it");
@@ -178,6 +182,10 @@ final class ClusterReporter implements ClusterListener
     @Override
     public void onLittleReplyMemory(final long capacity, final long replyLimit)
     {
+        if (isNearly(capacity, replyLimit))
+        {
+            return;
+        }
         report.accept("member " + memberId + " has room for " + mebibytes(capacity) + " of kept replies, and its " +
             "group may keep " + mebibytes(replyLimit) + ": the member may run out of heap. Give it the heap (-Xmx) " +
             "of the others. The limit falls when no member has room for it");
@@ -195,5 +203,14 @@ final class ClusterReporter implements ClusterListener
     private static String mebibytes(final long bytes)
     {
         return String.format(Locale.ROOT, "%.1f MiB", bytes / (double)(1 << 20));
+    }
+
+    /**
+     * Each release plans its heap a little differently, so an upgraded member may have slightly less room with the same
+     * heap. That is harmless, because timers and replies together get less than half of what is left.
+     */
+    private static boolean isNearly(final long capacity, final long limit)
+    {
+        return capacity >= limit - limit / 16;
     }
 }
