@@ -6,7 +6,7 @@
   and variable data included, without the four bytes of the checksum itself.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
-                   package="io.ukehi.codecs.client" id="2" version="7" semanticVersion="1.6"
+                   package="io.ukehi.codecs.client" id="2" version="8" semanticVersion="1.7"
                    description="Messages between clients and nodes" byteOrder="littleEndian">
     <types>
         <composite name="messageHeader" description="Identifies the message and its schema">
@@ -378,6 +378,15 @@
         <field name="nodeId" id="7" type="NodeId" description="The node that answers"/>
         <field name="leaderId" id="8" type="NodeId"/>
         <field name="code" id="9" type="QueryCode"/>
+    </sbe:message>
+
+    <sbe:message name="QueryFollowUp" id="22" sinceVersion="8" description="A client says whether it still waits for the answer to a query. It sends this instead of a copy of the query, which the node might run again">
+        <field name="checksum" id="1" type="Checksum"/>
+        <field name="groupId" id="2" type="GroupId"/>
+        <field name="clusterId" id="3" type="ClusterId"/>
+        <field name="clientId" id="4" type="ClientId"/>
+        <field name="correlationId" id="5" type="CorrelationId" description="That of the query"/>
+        <field name="isWanted" id="6" type="Flag" description="With 1, a node that no longer has the query answers REJECTED_BACK_PRESSURED, after any answer that it has sent. With 0, a node that still has the query neither runs nor answers it"/>
     </sbe:message>
 
     <sbe:message name="Subscribe" id="50" sinceVersion="3" description="A connected client subscribes to a source, or grants the node credit to send more. Bytes that depend on the source follow the block. The node answers every Subscribe with a StreamData">

@@ -107,7 +107,7 @@ class ArchitectureTest
             "internal.backup internal.raft internal.inspect', 'agrona'",
         "internal.raft,         'raft', 'agrona'",
         "internal.consensus,    'fencing raft internal.raft', 'agrona'",
-        "internal.statemachine, 'once raft statemachine internal.raft codecs.entry', 'agrona'",
+        "internal.statemachine, 'once raft statemachine internal.raft internal.timing codecs.entry', 'agrona'",
         "internal.checks,       'raft statemachine internal.raft internal.consensus internal.statemachine', 'agrona'",
         "internal.replica,      'fencing log raft statemachine internal.storage internal.log internal.snapshot " +
             "internal.raft internal.consensus internal.statemachine internal.checks internal.timing codecs.client " +

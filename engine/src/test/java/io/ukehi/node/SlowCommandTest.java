@@ -16,6 +16,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -24,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A command that takes several election timeouts. */
+/** A command or a query that takes several election timeouts. */
 @Tag("cluster")
 @Timeout(60)
 @Tag("long")
@@ -52,6 +54,14 @@ class SlowCommandTest
             {
                 LockSupport.parkNanos(endNs - System.nanoTime());
             }
+        }
+
+        @Override
+        public boolean onQuery(
+            final long index, final DirectBuffer buffer, final int offset, final int length, final Reply reply)
+        {
+            onCommand(null, buffer, offset, length, reply);
+            return true;
         }
 
         @Override
@@ -96,6 +106,33 @@ class SlowCommandTest
             // Members that took one another for dead meanwhile would elect somebody else by then.
             cluster.runFor(TimeUnit.NANOSECONDS.toMillis(3 * TIMEOUT_NS));
             assertTrue(leaders.get() - leadersBefore <= 1, () -> leaders.get() - leadersBefore + " new leaders");
+        }
+    }
+
+    @Test
+    void shouldNameAQueryAndTheElectionThatFollowsIt() throws Exception
+    {
+        final Queue<String> lines = new ConcurrentLinkedQueue<>();
+        final Logger logger = Logger.getLogger(SlowCommandTest.class.getName());
+        logger.setLevel(Level.WARNING);
+        logger.setFilter(line -> !lines.add(line.getMessage()));
+        try (TestCluster cluster = new TestCluster(directory, 3))
+        {
+            cluster.settings(context -> context
+                .stateMachine(new Machine())
+                .electionTimeoutMinNs(TIMEOUT_NS)
+                .electionTimeoutMaxNs(2 * TIMEOUT_NS)
+                .logger(System.getLogger(logger.getName()))).start();
+            cluster.awaitLeader().submit(new byte[1]).get();
+            Await.await(() -> 3 == cluster.awaitLeader().counter(NodeCounters.Kind.UP_TO_DATE_VOTERS));
+
+            cluster.awaitLeader().query(new byte[SLOW_LENGTH]).get();
+
+            for (final String start : List.of("a query took ", "the election for term "))
+            {
+                Await.await(() -> lines.stream().anyMatch(
+                    line -> line.startsWith(start) && line.contains(Machine.class.getName() + ".onQuery(")));
+            }
         }
     }
 }

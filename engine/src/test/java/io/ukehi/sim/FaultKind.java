@@ -69,6 +69,10 @@ public enum FaultKind
     HELD_UP,
     /** The state machines take long for a command, each member as long as the others. */
     LONG_COMMAND,
+    /** A cycle has used up its time, so that it has left work for the next one. */
+    OUT_OF_TIME,
+    /** That has happened between two timers of one entry. */
+    OUT_OF_TIME_IN_ENTRY,
     /** A wall clock is set, by hours most often. */
     WALL_CLOCK,
     /** A monotonic clock runs fast or slow. */

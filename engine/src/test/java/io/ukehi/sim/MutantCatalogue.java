@@ -47,6 +47,7 @@ final class MutantCatalogue
         MUTANTS.addAll(ArchiveMutants.all());
         MUTANTS.addAll(ProcedureMutants.all());
         MUTANTS.addAll(RunMutants.all());
+        MUTANTS.addAll(OverloadMutants.all());
     }
 
     private MutantCatalogue()

@@ -138,8 +138,9 @@ final class NodeEvents
                 world.addToDigest(node.raft().term() * 31 + node.raft().commitIndex());
                 final boolean isFlushDue = node.log().durableIndex() < node.log().lastIndex();
                 wantFlush(node, isFlushDue ? flushDelayNs(node) : Math.max(flushDelayNs(node), settings.idleNs));
-                // A node that recovers does nothing else, and does not wait.
-                final long busyNs = node.isRecovering() ? settings.cycleDelayNs + SimSettings.US : settings.idleNs / 4;
+                // A node that recovers, or has run out of time, does not wait.
+                final long busyNs = node.isRecovering() || node.replica().isShortOfTime() ?
+                    settings.cycleDelayNs + SimSettings.US : settings.idleNs / 4;
                 wantCycle(node, workCount > 0 ? busyNs : settings.idleNs);
             }
             default ->
@@ -163,9 +164,10 @@ final class NodeEvents
     /** A node's next cycle begins this soon, or earlier. */
     void wantCycle(final SimNode node, final long delayNs)
     {
-        if (world.timeNs() + delayNs < node.cycleDueNs)
+        final long dueNs = Math.max(node.busyUntilNs, world.timeNs() + delayNs);
+        if (dueNs < node.cycleDueNs)
         {
-            node.cycleDueNs = world.timeNs() + delayNs;
+            node.cycleDueNs = dueNs;
             world.queue().put(SimEvent.Kind.CYCLE, node.cycleDueNs, node.id(), ++node.cycleToken);
         }
     }

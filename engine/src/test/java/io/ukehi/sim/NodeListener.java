@@ -145,6 +145,12 @@ final class NodeListener extends ClientReplies
     }
 
     @Override
+    public boolean isAnswerWanted(final long clientId, final long correlationId)
+    {
+        return 0 == clientId || super.isAnswerWanted(clientId, correlationId);
+    }
+
+    @Override
     public boolean hasRoomForAnswer(final long clientId, final int length)
     {
         return 0 == clientId || super.hasRoomForAnswer(clientId, length);

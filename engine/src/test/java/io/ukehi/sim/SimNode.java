@@ -39,6 +39,8 @@ final class SimNode implements RaftInvariants.Replica, RunningMember
     private static final int GROUP_ID = SimFrontend.GROUP_ID;
     private static final int FEW_TIMERS = 8;
     private static final int SHORT_LIMIT_PART = 3;
+    /** A call takes at most this part of a heartbeat interval. {@link Overloads} has the slow ones. */
+    private static final int WORK_PART = 64;
 
     private final World world;
     private final SimSettings settings;
@@ -75,10 +77,15 @@ final class SimNode implements RaftInvariants.Replica, RunningMember
     private long cycleNs;
     private final ListenedTime listened;
     private final OwnTime ownTime = new OwnTime(this);
+    private final WorkCosts costs;
+    /** The time that the state machine has taken in all runs. */
+    private long workedNs;
     long pausedUntilNs;
     /** Whether what helps the cycles stands still as well. */
     boolean isAllPaused;
     long slowUntilNs;
+    /** The state machine works until then, so no cycle begins earlier. */
+    long busyUntilNs;
     long cycleDueNs = Long.MAX_VALUE;
     long cycleToken;
     long flushDueNs = Long.MAX_VALUE;
@@ -90,6 +97,7 @@ final class SimNode implements RaftInvariants.Replica, RunningMember
         this.settings = world.settings();
         this.id = id;
         this.random = random;
+        this.costs = WorkCosts.upTo(settings.heartbeatNs / WORK_PART, new SimRandom(world.seed()).split(16));
         this.ids = IntStream.rangeClosed(1, settings.size).toArray();
         this.listened = new ListenedTime(settings.heartbeatNs);
         this.rules = new NodeRules(this, settings);
@@ -140,7 +148,9 @@ final class SimNode implements RaftInvariants.Replica, RunningMember
         final String channel = ClientNetwork.channelOf(ClientNetwork.addressOf(id));
         frontend = new SimFrontend(world, id, new Station(channel, null, id, this::wakeForClient), random);
         final NodeListener listener = new NodeListener(world, this);
-        final StateMachine started = new SlowLoading(world.programs().start(id, random), world.seed() + startCount);
+        final StateMachine started = new ChargedMachine(
+            new SlowLoading(world.programs().start(id, random), world.seed() + startCount), costs,
+            costNs -> workedNs += world.isHealed() ? 0 : costNs);
         final StateMachine program = world.hasLongReplies() ? new LongReplies(started, world) : started;
         final SessionLimits sessionLimits = settings.sessionLimits(world.hasLongReplies() ?
             random.between(LongReplies.MAX_LENGTH, 4 * LongReplies.MAX_LENGTH) : Long.MAX_VALUE);
@@ -155,6 +165,8 @@ final class SimNode implements RaftInvariants.Replica, RunningMember
                 .withTimerLimit(hasFewTimers ? random.between(1, FEW_TIMERS) : Configuration.NO_TIMER_LIMIT)
                 .with(world.checks().policyOf(id)),
             listener);
+        // Each member ends its cycles at other places.
+        replica.timedBy(this::readWork, settings.heartbeatNs / WORK_PART / id);
         replica.cluster(directory.cluster(), ClusterListener.NOBODY);
         introductionDueNs = 0;
         hearing = new Hearing(this, replica.raft(), settings.electionMinNs);
@@ -183,6 +195,7 @@ final class SimNode implements RaftInvariants.Replica, RunningMember
     int cycle()
     {
         beginCycle();
+        final long workedBeforeNs = workedNs;
         int workCount = frontend.poll(cycleNs);
         rules.beforeCycle(replica.raft());
         final boolean wasReceiving = world.latecomers().isAwaited(this) && isReceiving();
@@ -202,7 +215,24 @@ final class SimNode implements RaftInvariants.Replica, RunningMember
             rules.check(listened.ns(), clock.nanoTime());
         }
         isStalled = false;
+        stayBusy(workedNs - workedBeforeNs);
         return workCount;
+    }
+
+    /** No wrapper sees the events of a bridged service. So an application also pays for each reading of this clock. */
+    private long readWork()
+    {
+        workedNs += world.dialect().isKeyValue() || world.isHealed() ? 0 : costs.timerNs();
+        return workedNs;
+    }
+
+    private void stayBusy(final long lengthNs)
+    {
+        busyUntilNs = world.timeNs() + lengthNs;
+        if (replica.isShortOfTime())
+        {
+            world.hit(replica.isBetweenTimers() ? FaultKind.OUT_OF_TIME_IN_ENTRY : FaultKind.OUT_OF_TIME);
+        }
     }
 
     private void introduce()

@@ -10,8 +10,8 @@ import java.util.function.Supplier;
  * Runs the simulator, from a test with {@link #check} or from the command line with {@code --seed N [--seeds N]
  * [--events N] [--trace | --digest | --mix-ups | --upgrades | --procedures]}. The command line runs each seed as a
  * cluster with faults ({@link World}), with {@link Restores}, {@link Upgrades}, {@link Procedures}, {@link Reboots},
- * {@link Archives} and {@link Histories}, and as clusters with operators' mistakes ({@link MixUps}). The last three
- * options run only that part.
+ * {@link Archives}, {@link Histories} and {@link Overloads}, and as clusters with operators' mistakes ({@link MixUps}).
+ * The last three options run only that part.
  */
 public final class Simulate
 {
@@ -127,12 +127,14 @@ public final class Simulate
         final Reboots reboots = new Reboots(seed);
         final Archives archives = new Archives(seed);
         final Histories histories = new Histories(seed);
+        final Overloads overloads = new Overloads(seed);
         String report = reportOf(restores::run, restores::describe, Long.toString(seed));
         report = null != report ? report : upgradeReport(seed);
         report = null != report ? report : procedureReport(seed, new FeaturePairs());
         report = null != report ? report : reportOf(reboots::run, reboots::describe, Long.toString(seed));
         report = null != report ? report : reportOf(archives::run, archives::describe, Long.toString(seed));
         report = null != report ? report : reportOf(histories::run, histories::describe, Long.toString(seed));
+        report = null != report ? report : reportOf(overloads::run, overloads::describe, Long.toString(seed));
         return null != report ? report : mixUpReport(seed);
     }
 
@@ -184,6 +186,7 @@ public final class Simulate
                 Reboots.simulate(seed + i);
                 Archives.simulate(seed + i);
                 Histories.simulate(seed + i);
+                Overloads.simulate(seed + i);
                 bad += isGood(mixUpReport(seed + i), out) ? 0 : 1;
             }
             catch (final Violation violation)

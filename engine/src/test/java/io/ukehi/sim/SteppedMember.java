@@ -101,6 +101,18 @@ abstract class SteppedMember implements RunningMember, ReplicaListener, PeerLink
     /** Called when {@link #log} and {@link #store} are open. */
     abstract StateMachine newMachine();
 
+    /** Gets the events of the next run. */
+    ReplicaListener listener()
+    {
+        return this;
+    }
+
+    /** Whether the last cycle has not ended yet. Messages wait meanwhile. */
+    boolean isBusy()
+    {
+        return false;
+    }
+
     /** Called when the replica exists, and has not started yet. */
     void beforeStart()
     {
@@ -159,7 +171,7 @@ abstract class SteppedMember implements RunningMember, ReplicaListener, PeerLink
         config.newIdentity = cluster.identity;
         config.address = addressOf(id);
         replica = new Replica(config, log, start.directory().hardState(), start.directory().doubt(), store, policy(),
-            new PeerPublisher(owner.clusterId(), owner.groupId(), id, this), newMachine(), limits(), this)
+            new PeerPublisher(owner.clusterId(), owner.groupId(), id, this), newMachine(), limits(), listener())
             .cluster(start.directory().cluster(), ClusterListener.NOBODY);
         adapter = new PeerAdapter(owner.clusterId(), owner.groupId(), id, IntStream.rangeClosed(1, MAX_ID).toArray(),
             replica.raft(), new DropCounters()).introductions(replica.raft()::onIntroduction);
@@ -215,6 +227,10 @@ abstract class SteppedMember implements RunningMember, ReplicaListener, PeerLink
     /** Starts the member if that is due, and runs a cycle with the messages that have arrived. */
     final void step()
     {
+        if (isBusy())
+        {
+            return;
+        }
         try
         {
             if (null == replica && cluster.timeNs() >= startDueNs)

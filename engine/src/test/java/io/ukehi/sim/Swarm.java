@@ -123,6 +123,7 @@ public final class Swarm
         Reboots.simulate(seed);
         Archives.simulate(seed);
         Histories.simulate(seed);
+        Overloads.simulate(seed);
     }
 
     private synchronized void collect(final World world)

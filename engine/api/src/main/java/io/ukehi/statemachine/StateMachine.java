@@ -258,6 +258,7 @@ public interface StateMachine
     /**
      * Does a little work between commands, such as keeping a connection alive. It must not change the state. The node
      * calls it in each duty cycle, also while it replays its log or writes a snapshot, but not while it loads one.
+     * A call may fall between two timers of one entry.
      *
      * @param nowNs the monotonic time of this process, as from {@link System#nanoTime()}.
      * @return the amount of work done, 0 or more, or {@link #NO_BACKGROUND_WORK}. After 0 or more, a node that has no

@@ -75,6 +75,8 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
     /** When the last list of sessions came. */
     private long listedNs;
     private long nowNs;
+    /** The channels take turns in being read first, because under overload the first one gets all the room. */
+    private int firstIngress;
     /** Of the message that is being read. */
     private int imageId;
 
@@ -106,9 +108,13 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
     {
         nowNs = System.nanoTime();
         int workCount = parts.invoke();
+        final int first = firstIngress;
         for (int i = 0; i < parts.ingress.size(); i++)
         {
-            workCount += parts.ingress.get(i).controlledPoll(assembler, FRAGMENT_LIMIT);
+            final int place = (first + i) % parts.ingress.size();
+            final int count = parts.ingress.get(place).controlledPoll(assembler, FRAGMENT_LIMIT);
+            firstIngress = count > 0 ? place + 1 : firstIngress;
+            workCount += count;
         }
         // The members then hold the service back, as Aeron's back pressure does.
         workCount += isWaitingForClient ? 0 : link.poll();

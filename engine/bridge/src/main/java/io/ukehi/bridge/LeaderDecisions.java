@@ -1,5 +1,7 @@
 package io.ukehi.bridge;
 
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
 import io.aeron.cluster.client.ClusterException;
 import io.aeron.cluster.codecs.CloseReason;
 import io.aeron.exceptions.AeronException;
@@ -11,12 +13,11 @@ import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Services;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableRingBuffer;
 import org.agrona.MutableDirectBuffer;
-
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * Lets the leader decide which timers fire, which messages the service gets from itself, and which sessions close, as
@@ -71,6 +72,12 @@ final class LeaderDecisions implements Decider
     private int maxOutLength;
     /** Of the last message in the decision that is being written; 0 if it has none. */
     private int messageOffset;
+    /** A message costs about as much as a timer, so a decision has the same limit for both. */
+    private int messagesLeft;
+
+    /** Where the next event of the decision that is being applied begins, and whether one has used the own timer. */
+    private int eventOffset;
+    private boolean isOwnTimerUsed;
 
     LeaderDecisions(final ServiceHost host, final BridgeState state, final SessionRouter sessions)
     {
@@ -207,6 +214,7 @@ final class LeaderDecisions implements Decider
     {
         out = buffer;
         maxOutLength = maxLength;
+        messagesLeft = timerLimit;
         out.putLong(0, state.position, LITTLE_ENDIAN);
         outLength = Long.BYTES;
         encodeClosings(outlived, CloseReason.TIMEOUT);
@@ -269,7 +277,7 @@ final class LeaderDecisions implements Decider
             out.putInt(messageOffset, MESSAGE_OF_SEVERAL, LITTLE_ENDIAN);
         }
         final int from = OwnMessages.STAMP_LENGTH + (0 == messageOffset ? state.pieceLength : 0);
-        if (!hasRoom(HEAD_LENGTH + length - from))
+        if (messagesLeft-- <= 0 || !hasRoom(HEAD_LENGTH + length - from))
         {
             return false;
         }
@@ -291,7 +299,37 @@ final class LeaderDecisions implements Decider
     }
 
     @Override
-    public int apply(final CommandHeader header, final DirectBuffer buffer, final int offset, final int length)
+    public boolean apply(
+        final CommandHeader header,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length,
+        final boolean isResumed,
+        final BooleanSupplier mustPause)
+    {
+        if (!isResumed)
+        {
+            begin(header, buffer, offset, length);
+        }
+        while (eventOffset < length)
+        {
+            applyEvent(buffer, offset + eventOffset);
+            eventOffset += eventLength(buffer, offset + eventOffset);
+            if (mustPause.getAsBoolean() && eventOffset < length)
+            {
+                return false;
+            }
+        }
+        if (isOwnTimerUsed)
+        {
+            host.timers.scheduleOwnMessages();
+            sessions.watchOrphans();
+        }
+        outlived.removeIf(isEnded);
+        return true;
+    }
+
+    private void begin(final CommandHeader header, final DirectBuffer buffer, final int offset, final int length)
     {
         host.onEntry(header.clusterTimeNs());
         if (!isWanted && !state.isDecided)
@@ -303,42 +341,36 @@ final class LeaderDecisions implements Decider
         state.isImport = false;
         final long decidedAt = buffer.getLong(offset, LITTLE_ENDIAN);
         forgetTimers(buffer, offset + Long.BYTES, offset + length, decidedAt);
-        int count = 0;
-        boolean isOwnTimerUsed = false;
-        for (int at = offset + Long.BYTES; at < offset + length; at += eventLength(buffer, at), count++)
+        eventOffset = Long.BYTES;
+        isOwnTimerUsed = false;
+    }
+
+    private void applyEvent(final DirectBuffer buffer, final int at)
+    {
+        final long id = buffer.getLong(at + ID_OFFSET, LITTLE_ENDIAN);
+        final int value = buffer.getInt(at + VALUE_OFFSET, LITTLE_ENDIAN);
+        final int kind = buffer.getInt(at, LITTLE_ENDIAN);
+        if (CLOSING == kind && CloseReason.TIMEOUT.value() == value)
         {
-            final long id = buffer.getLong(at + ID_OFFSET, LITTLE_ENDIAN);
-            final int value = buffer.getInt(at + VALUE_OFFSET, LITTLE_ENDIAN);
-            final int kind = buffer.getInt(at, LITTLE_ENDIAN);
-            if (CLOSING == kind && CloseReason.TIMEOUT.value() == value)
-            {
-                sessions.endOutlived(state.session(id));
-            }
-            else if (CLOSING == kind)
-            {
-                sessions.end(state.session(id), CloseReason.get(value));
-            }
-            else if (TIMER != kind)
-            {
-                isOwnTimerUsed |= onOwnMessage(kind, id, buffer, at + HEAD_LENGTH, value);
-            }
-            else if (ServiceTimers.OWN_TIMER == id)
-            {
-                sessions.endOrphans();
-                isOwnTimerUsed = true;
-            }
-            else
-            {
-                host.onTimer(id);
-            }
+            sessions.endOutlived(state.session(id));
         }
-        if (isOwnTimerUsed)
+        else if (CLOSING == kind)
         {
-            host.timers.scheduleOwnMessages();
-            sessions.watchOrphans();
+            sessions.end(state.session(id), CloseReason.get(value));
         }
-        outlived.removeIf(isEnded);
-        return count;
+        else if (TIMER != kind)
+        {
+            isOwnTimerUsed |= onOwnMessage(kind, id, buffer, at + HEAD_LENGTH, value);
+        }
+        else if (ServiceTimers.OWN_TIMER == id)
+        {
+            sessions.endOrphans();
+            isOwnTimerUsed = true;
+        }
+        else
+        {
+            host.onTimer(id);
+        }
     }
 
     /** Returns false if the message is not complete yet. */

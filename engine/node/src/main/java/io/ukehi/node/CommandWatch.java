@@ -1,26 +1,35 @@
 package io.ukehi.node;
 
+import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Reports a command that keeps the state machine busy for so long that other members assume this one has failed. A
- * leader may lose leadership over it, and nothing else would explain it.
+ * Reports a call that keeps the duty cycle busy for so long that other members assume this one has failed. A leader may
+ * lose leadership over it, and nothing else would explain it. So the watch also reports an election that follows such a
+ * call. Half an election timeout can be enough for that, because the last heartbeat was earlier than the call.
  * <p>
- * Another thread checks from time to time, so the check costs the duty cycle nothing, and it can report a command that
- * is still running. The values that it reads may be a moment old.
+ * Another thread checks from time to time, so the check costs the duty cycle nothing, and it can report a call that is
+ * still running. The values that it reads may be a moment old.
  */
 final class CommandWatch implements Agent
 {
     private static final long LOOK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /** A command that runs for this time is reported before it has ended. */
+    /** A call that runs for this time is reported before it has ended. */
     private static final long LASTING_NS = TimeUnit.SECONDS.toNanos(10);
 
-    /** Time between two reports. Slow commands in between are counted. */
+    /** Time between two reports. Slow calls of the same kind in between are counted. */
     private static final long REPORT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
+
+    /** An election has followed a call if the member hears of it within so many election timeouts after its end. */
+    private static final int ELECTION_TIMEOUTS = 4;
 
     /** The progress of the duty cycle. */
     public interface Watched
@@ -35,50 +44,63 @@ final class CommandWatch implements Agent
         boolean isRecovering();
     }
 
-    /** Gets what an operator should know about a slow command, and the index of its entry. */
-    public interface Report
-    {
-        void onSlowCommand(String text, long index);
-    }
-
     private final String name;
     private final Watched watched;
-    private final Supplier<Thread> runner;
+    private final Supplier<CycleStack> stacks;
+    private final LongSupplier terms;
+    private final BooleanSupplier isVoter;
     private final long thresholdNs;
     private final NanoClock clock;
-    private final Report report;
+    private final ErrorHandler errors;
+    private final Consumer<String> warnings;
     private long lookNs;
     private long cycle;
     private long index;
     private long sinceNs;
-    /** The application's code that runs in the slow command; null if there is none. */
+    /** The kind of the slow call, and the application's code that runs in it. The kind is null if there is none. */
+    private CallKind kind;
     private String place;
+    private long term;
     private boolean isTold;
-    private boolean isReported;
-    private long reportNs;
-    private int untoldCount;
+    /** By the ordinal of a kind. */
+    private final long[] reportNs = new long[CallKind.values().length];
+    private final int[] untoldCounts = new int[reportNs.length];
+    /** Describes the last slow call while an election may follow it; otherwise null. */
+    private String suspect;
+    private long suspectTerm;
+    private long suspectNs;
 
     /**
      * @param name        the name of the member, for messages.
-     * @param runner      supplies the thread that runs the duty cycle, or null if there is none.
-     * @param thresholdNs the time that a command may take.
+     * @param stacks      supplies what the duty cycle is doing.
+     * @param terms       supplies the member's term.
+     * @param thresholdNs the time that a call may take.
+     * @param errors      gets the slow commands and timers.
+     * @param warnings    gets the rest, which the error handlers of existing programs do not expect.
      */
     public CommandWatch(
         final String name,
         final Watched watched,
-        final Supplier<Thread> runner,
+        final Supplier<CycleStack> stacks,
+        final LongSupplier terms,
+        final BooleanSupplier isVoter,
         final long thresholdNs,
         final NanoClock clock,
-        final Report report)
+        final ErrorHandler errors,
+        final Consumer<String> warnings)
     {
         this.name = name;
         this.watched = watched;
-        this.runner = runner;
+        this.stacks = stacks;
+        this.terms = terms;
+        this.isVoter = isVoter;
         this.thresholdNs = thresholdNs;
         this.clock = clock;
-        this.report = report;
+        this.errors = errors;
+        this.warnings = warnings;
         this.lookNs = clock.nanoTime();
         this.sinceNs = lookNs;
+        Arrays.fill(reportNs, lookNs - REPORT_INTERVAL_NS);
     }
 
     @Override
@@ -105,19 +127,30 @@ final class CommandWatch implements Agent
             // The whole process was paused.
             sinceNs += pauseNs;
         }
-        else if (nowNs - sinceNs > thresholdNs)
+        else if (nowNs - sinceNs > thresholdNs / 2)
         {
             onLong(nowNs);
+        }
+        if (null != suspect)
+        {
+            lookForElection(nowNs);
         }
         return 0;
     }
 
     private void onLong(final long nowNs)
     {
-        if (null == place)
+        if (null == kind)
         {
-            final CycleStack stack = CycleStack.of(runner.get());
-            place = stack.isInCommand() ? stack.place() : null;
+            term = terms.getAsLong();
+            final CycleStack stack = stacks.get();
+            final CallKind found = stack.call();
+            // A command that is slow here is slow on every member.
+            if (null != found && (found.isOfEntry() || isAwaited()))
+            {
+                place = stack.place();
+                kind = found;
+            }
         }
         else if (!isTold && nowNs - sinceNs > LASTING_NS)
         {
@@ -125,48 +158,85 @@ final class CommandWatch implements Agent
         }
     }
 
+    /** No other member waits for a learner, or for a member that starts. */
+    private boolean isAwaited()
+    {
+        return !watched.isRecovering() && isVoter.getAsBoolean();
+    }
+
     private void onLasting(final long nowNs)
     {
-        isTold = CycleStack.of(runner.get()).isInCommand();
+        isTold = kind == stacks.get().call();
         if (isTold)
         {
-            report(nowNs, "has taken " + TimeUnit.NANOSECONDS.toSeconds(nowNs - sinceNs) + " s so far");
+            report(describe("has taken " + TimeUnit.NANOSECONDS.toSeconds(nowNs - sinceNs) + " s so far"), nowNs);
         }
         else
         {
-            // The command has stopped the node, so no further cycle has come.
-            place = null;
+            // The call has stopped the node, so no further cycle has come.
+            kind = null;
         }
     }
 
     private void onEnd(final long nowNs)
     {
-        if (null == place)
+        if (null == kind)
         {
             return;
         }
-        if (isTold || !isReported || nowNs - reportNs > REPORT_INTERVAL_NS)
+        final String call = describe("took " + TimeUnit.NANOSECONDS.toMillis(nowNs - sinceNs) + " ms");
+        final boolean isSlow = nowNs - sinceNs > thresholdNs;
+        if (isTold || isSlow && nowNs - reportNs[kind.ordinal()] >= REPORT_INTERVAL_NS)
         {
-            report(nowNs, "took " + TimeUnit.NANOSECONDS.toMillis(nowNs - sinceNs) + " ms");
+            report(call, nowNs);
         }
-        else
+        else if (isSlow)
         {
-            untoldCount++;
+            untoldCounts[kind.ordinal()]++;
         }
-        place = null;
+        // The first election of a cluster has no culprit.
+        suspect = 0 == term || !isAwaited() ? null : call + ". " + kind.advice();
+        suspectTerm = term;
+        suspectNs = nowNs;
+        kind = null;
         isTold = false;
     }
 
-    private void report(final long nowNs, final String what)
+    private void lookForElection(final long nowNs)
     {
-        final String others = 0 == untoldCount ? "" : ", and " + untoldCount + " others before it were slow";
-        isReported = true;
-        reportNs = nowNs;
-        untoldCount = 0;
-        report.onSlowCommand("the command at index " + (index + 1) + " " + what +
-            " in the state machine of " + name + " (" + place + ")" + others +
-            ". A member that is busy for longer than an election timeout loses leadership: make commands " +
-            "shorter, or raise ukehi.election.timeout.min", index + 1);
+        final long termNow = terms.getAsLong();
+        if (termNow > suspectTerm)
+        {
+            warnings.accept("the election for term " + termNow + " has followed a slow call: " + suspect);
+        }
+        if (termNow > suspectTerm || nowNs - suspectNs > ELECTION_TIMEOUTS * thresholdNs)
+        {
+            suspect = null;
+        }
+    }
+
+    private String describe(final String duration)
+    {
+        return kind.subject + (kind.isOfEntry() ? " at index " + (index + 1) : "") + " " + duration +
+            (CallKind.OTHER == kind ? " in the duty cycle of " : " in the state machine of ") + name +
+            " (" + place + ")";
+    }
+
+    private void report(final String call, final long nowNs)
+    {
+        final int others = untoldCounts[kind.ordinal()];
+        final String text =
+            call + (0 == others ? "" : ", and " + others + " others before it were slow") + ". " + kind.advice();
+        reportNs[kind.ordinal()] = nowNs;
+        untoldCounts[kind.ordinal()] = 0;
+        if (kind.isOfEntry())
+        {
+            errors.onError(new SlowCommandException(text, index + 1));
+        }
+        else
+        {
+            warnings.accept(text);
+        }
     }
 
     @Override

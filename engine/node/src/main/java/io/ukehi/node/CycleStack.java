@@ -1,8 +1,8 @@
 package io.ukehi.node;
 
 import io.ukehi.internal.replica.Replica;
-import io.ukehi.internal.statemachine.CommandApplier;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -31,7 +31,7 @@ record CycleStack(List<StackTraceElement> frames, boolean isRunnable)
     {
         final CycleStack stack = new CycleStack(whole(Thread.currentThread()).frames.stream().limit(1).toList(), true);
         stack.hasMovedSince(stack);
-        stack.isInCommand();
+        stack.call();
         stack.place();
     }
 
@@ -62,10 +62,16 @@ record CycleStack(List<StackTraceElement> frames, boolean isRunnable)
             !WAITING.matcher(frames.getFirst().getClassName() + "." + frames.getFirst().getMethodName()).matches();
     }
 
-    /** Whether the state machine applies a command or a timer. */
-    boolean isInCommand()
+    /** The kind of call in which the application's code runs; null if only the engine is at work. */
+    CallKind call()
     {
-        return frames.stream().skip(1).anyMatch(CommandApplier::isCommand);
+        return frames.stream().skip(1).map(CallKind::madeBy).filter(Objects::nonNull).findFirst()
+            .orElse(ofApplication().isEmpty() ? null : CallKind.OTHER);
+    }
+
+    private List<StackTraceElement> ofApplication()
+    {
+        return frames.stream().filter(frame -> !OF_OTHERS.matcher(frame.getClassName()).matches()).toList();
     }
 
     /** Whether it applies entries, or does background work, which includes the start of a bridged service. */
@@ -98,13 +104,12 @@ record CycleStack(List<StackTraceElement> frames, boolean isRunnable)
         {
             return "outside its duty cycle";
         }
-        final List<StackTraceElement> own =
-            frames.stream().filter(frame -> !OF_OTHERS.matcher(frame.getClassName()).matches()).toList();
+        final List<StackTraceElement> own = ofApplication();
         if (!own.isEmpty())
         {
             return "at " + own.getFirst() + (1 == own.size() ? "" : ", called from " + own.getLast());
         }
         return "at " + frames.get(IntStream.range(1, frames.size())
-            .filter(i -> CommandApplier.isCommand(frames.get(i))).findFirst().orElse(1) - 1);
+            .filter(i -> null != CallKind.madeBy(frames.get(i))).findFirst().orElse(1) - 1);
     }
 }

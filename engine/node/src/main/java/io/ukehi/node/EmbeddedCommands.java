@@ -3,6 +3,7 @@ package io.ukehi.node;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.ukehi.codecs.entry.CommandEntryDecoder;
+import io.ukehi.internal.bounded.OfferLimit;
 import io.ukehi.internal.os.DirectBuffers;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -62,6 +63,11 @@ final class EmbeddedCommands
     private long orphanedBelow;
     private long orphanedNs;
     private volatile boolean isClosed;
+    /** The id of the last command that the duty cycle has read, and whether it has left any in the ring. */
+    private long readId;
+    private boolean isHeld;
+    /** {@link #offer} takes no command with a higher id. */
+    private volatile long maxOfferedId = Long.MAX_VALUE;
 
     /**
      * @param sessionId        the session id that the embedding program has in log entries; different at every start.
@@ -119,6 +125,11 @@ final class EmbeddedCommands
         if (isClosed)
         {
             return UkehiNode.CLOSED;
+        }
+        final long maxId = maxOfferedId;
+        if (Long.MAX_VALUE != maxId && nextCorrelationId.get() > maxId)
+        {
+            return UkehiNode.BACK_PRESSURED;
         }
         final long correlationId = nextCorrelationId.getAndIncrement();
         try
@@ -223,7 +234,27 @@ final class EmbeddedCommands
     int poll(final Proposer to, final int limit)
     {
         proposer = to;
-        return ring.controlledRead(handler, limit);
+        isHeld = false;
+        final int count = ring.controlledRead(handler, limit);
+        isHeld |= count == limit;
+        return count;
+    }
+
+    /**
+     * Duty-cycle thread, after a poll: makes {@link #offer} push back before the ring holds minutes of slow commands.
+     * {@link #submit} still fills the ring, because its callers expect no refusal.
+     *
+     * @param count the commands that the state machine applies in a second.
+     */
+    void limitOffers(final int count)
+    {
+        // The ring holds fewer cheap commands anyway, so they need not pay for sharing the limit between threads.
+        final long maxId = count >= ring.capacity() / CommandEntryDecoder.BLOCK_LENGTH ?
+            Long.MAX_VALUE : (isHeld ? readId : nextCorrelationId.get()) + Math.max(count, OfferLimit.BURST);
+        if (maxId != maxOfferedId)
+        {
+            maxOfferedId = maxId;
+        }
     }
 
     /**
@@ -266,8 +297,9 @@ final class EmbeddedCommands
         }
         try
         {
-            return proposer.propose(correlationId, buffer, offset, length) ?
-                ControlledMessageHandler.Action.CONTINUE : ControlledMessageHandler.Action.ABORT;
+            readId = correlationId;
+            isHeld = !proposer.propose(correlationId, buffer, offset, length);
+            return isHeld ? ControlledMessageHandler.Action.ABORT : ControlledMessageHandler.Action.CONTINUE;
         }
         catch (final Throwable thrown)
         {

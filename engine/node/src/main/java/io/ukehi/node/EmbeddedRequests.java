@@ -126,6 +126,13 @@ final class EmbeddedRequests
         return count;
     }
 
+    /** Whether the program has neither cancelled the future of a query, nor ended it by a timeout. */
+    boolean isAwaited(final long id)
+    {
+        final CompletableFuture<QueryResult> future = queries.get(id);
+        return null != future && !future.isDone();
+    }
+
     /** Duty-cycle thread. */
     void onQueryEnded(
         final long id,

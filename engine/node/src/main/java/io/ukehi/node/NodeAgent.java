@@ -3,6 +3,7 @@ package io.ukehi.node;
 import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.internal.aeron.NetworkException;
 import io.ukehi.internal.aeron.member.NodeDriver;
+import io.ukehi.internal.bounded.OfferLimit;
 import io.ukehi.internal.checks.Checks;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.consensus.VoterCount;
@@ -47,6 +48,8 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
     private static final long RECOVERY_CYCLE_NS = 5_000_000L;
     private static final long MIN_SLEEP_NS = 1_000_000L;
     private static final long WAKE_SLACK_NS = 10_000_000L;
+    /** A node rests only so long after a query. Otherwise each query would have to wake the thread that watches it. */
+    private static final long AFTER_QUERY_NS = 1_000_000_000L;
 
     /**
      * Longer than the default of {@code ukehi.witness.timeout}, for which a starting member may wait for the other
@@ -98,6 +101,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
     private boolean hasBackgroundWork;
     private long startNs;
     private long wakeNs;
+    private long queriedNs;
     private long cycleCount;
     /** Whether the node sleeps, or slept, with nothing left to do. Written by the duty cycle. */
     private volatile boolean isResting;
@@ -181,6 +185,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
             frontend.onLeader(0, RaftListener.NO_LEADER, false, true);
             replica.start();
             startNs = clock.nanoTime();
+            queriedNs = startNs - AFTER_QUERY_NS;
             times.start(startNs);
         }
         catch (final Throwable thrown)
@@ -248,6 +253,8 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         workCount += readPeers.run(nowNs);
         workCount += readClients.run(nowNs);
         workCount += serveProgram.run(nowNs);
+        queriedNs = replica.hasQueries() ? nowNs : queriedNs;
+        endRestIfBusy(nowNs);
         workCount += replica.isRecovering() ? recover(nowNs) : runReplica.run(nowNs);
         commands.doTimeouts(Role.LEADER == raft.role(), nowNs);
         final int backgroundWork = replica.doBackgroundWork();
@@ -257,11 +264,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         workCount += writePeers.run(nowNs);
         workCount += writeClients.run(nowNs);
         report.run(nowNs);
-        if (isResting && !replica.isQuiet())
-        {
-            isResting = false;
-            onBusy.run();
-        }
+        endRestIfBusy(nowNs);
         if (workCount > 0)
         {
             driver.onWork();
@@ -272,6 +275,20 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
             driver.flush();
         }
         return workCount;
+    }
+
+    private boolean mayRest(final long nowNs)
+    {
+        return replica.isQuiet() && !hasBackgroundWork && nowNs - queriedNs >= AFTER_QUERY_NS;
+    }
+
+    private void endRestIfBusy(final long nowNs)
+    {
+        if (isResting && !mayRest(nowNs))
+        {
+            isResting = false;
+            onBusy.run();
+        }
     }
 
     /**
@@ -295,6 +312,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
     private int serveProgram(final long nowNs)
     {
         int workCount = commands.poll(commandProposer, COMMAND_LIMIT);
+        commands.limitOffers(replica.commandsWithin(OfferLimit.PERIOD_NS));
         workCount += requests.poll(replica, admin, COMMAND_LIMIT);
         setInterruptAside();
         workCount += admin.doWork(nowNs);
@@ -319,7 +337,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
     long sleepNs(final long maxNs)
     {
         final long nowNs = clock.nanoTime();
-        if (replica.isQuiet())
+        if (mayRest(nowNs))
         {
             isResting = true;
         }

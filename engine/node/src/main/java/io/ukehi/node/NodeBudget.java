@@ -57,9 +57,9 @@ final class NodeBudget
     private static final long SUBSCRIPTION_LENGTH = 9 * 1024;
     /** Aeron's objects for a stream, and the buffer in which its short messages are assembled. */
     private static final long STREAM_LENGTH = 4 * 1024 + MessageSender.SHORT_LENGTH;
-    /** A client's two streams, its outbox with 256 refused queries, its first subscriptions, its session and keys. */
+    /** A client's two streams, its outbox with 256 open queries, its first subscriptions, its session and keys. */
     private static final long CLIENT_LENGTH =
-        3 * STREAM_LENGTH + 12 * 1024 + Streams.FIRST_OF_CLIENT * SUBSCRIPTION_LENGTH + 8 * 1024;
+        3 * STREAM_LENGTH + 28 * 1024 + Streams.FIRST_OF_CLIENT * SUBSCRIPTION_LENGTH + 8 * 1024;
 
     /** Bytes before and after a long command or message in the record that a subscriber gets. */
     private static final int RECORD_OVERHEAD = 256;

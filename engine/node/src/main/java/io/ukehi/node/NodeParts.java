@@ -261,8 +261,9 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
         final String name = "member " + context.memberId();
         hangs = new HangWatch(name, agent, storage.log.lastIndex(), this::stackOfCycle, clock, errors::deliver);
         helpers.start(agent.roleName(), hangs, new CommandWatch(
-            name, agent, this::runner, context.electionTimeoutMinNs(), clock,
-            (text, index) -> errors.onError(new SlowCommandException(text, index))));
+            name, agent, () -> CycleStack.of(runner()), () -> counters.get(NodeCounters.Kind.TERM),
+            () -> agent.member.configuration().isVoter(context.memberId()),
+            context.electionTimeoutMinNs(), clock, errors, events::warn));
         if (null != archive)
         {
             archive.start(work -> newVitalThread(agent.roleName() + "-archive", work, () -> {}), errors);

@@ -8,6 +8,7 @@ import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.replica.MemberDirectory;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.replica.StageProbe;
+import io.ukehi.internal.timing.CycleBudget;
 import io.ukehi.internal.timing.Stage;
 import io.ukehi.internal.transport.PeerAdapter;
 import io.ukehi.internal.transport.PeerPublisher;
@@ -47,6 +48,7 @@ final class NodeReplica
             storage.start.snapshots(), context.parts.snapshotPolicy(),
             new PeerPublisher(storage.peerClusterId(), context.groupId(), memberId, aeron),
             context.stateMachine(), context.parts.replicaLimits().with(context.parts.checkPolicy(parts.clock)), events)
+            .timedBy(parts.clock, CycleBudget.quantumNs(config.heartbeatIntervalNs, context.groups()))
             .forDecider(context.dataDirectoryName(), !context.settings.isSet(NodeContext.SNAPSHOT_ENTRIES));
         if (null != parts.archive)
         {

@@ -57,7 +57,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class UkehiNode implements AutoCloseable
 {
-    /** Result of {@link #offer}: the queue is full now. */
+    /** Result of {@link #offer}: the queue is full now, or holds about a second of work for the state machine. */
     public static final long BACK_PRESSURED = -2;
 
     /** Result of {@link #offer}: the node is closed or has failed. */

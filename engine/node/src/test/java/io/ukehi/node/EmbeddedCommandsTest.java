@@ -19,6 +19,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.LongStream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -73,6 +74,23 @@ class EmbeddedCommandsTest
         final long correlationId, final DirectBuffer payload, final int offset, final int length)
     {
         return false;
+    }
+
+    @Test
+    void shouldPushBackOffersBeyondASecondOfWork()
+    {
+        final EmbeddedCommands many =
+            new EmbeddedCommands(SESSION, 1024 * 1024, MAX_LENGTH, this::onEnd, newFutures, errors::add);
+        many.offer(command, 0, 1);
+        many.poll(EmbeddedCommandsTest::refuseAll, 10);
+        many.limitOffers(2_000);
+        assertEquals(2_000, LongStream.generate(() -> many.offer(command, 0, 1)).takeWhile(id -> id > 0).count());
+
+        many.poll(this::commitAll, 11);
+        many.limitOffers(2_000);
+        assertEquals(10, LongStream.generate(() -> many.offer(command, 0, 1)).takeWhile(id -> id > 0).count());
+        assertFalse(many.submit(command, 0, 1).isDone());
+        many.free();
     }
 
     @Test

@@ -14,7 +14,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * The fill begins at the entry that raises the state machine version, and needs no commands. It proceeds as follows:
  * <ul>
  * <li>A step ends after 256 rows, or once it has read and written 256 KiB. The next one follows 1 ms later at the
- * earliest.</li>
+ * earliest. A node cannot interrupt a step, so keep the visitor below about 100 us for a row.</li>
  * <li>A refused step, as at the limit of the state, is undone, reported, and repeated after 10 s.</li>
  * <li>After a step that has thrown, all fills wait for the next version. Correct the visitor in that version.</li>
  * <li>A fill also visits rows that are added ahead of it. It does not end while commands add such rows faster than it

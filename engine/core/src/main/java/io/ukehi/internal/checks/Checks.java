@@ -394,7 +394,7 @@ public final class Checks implements EntryWatcher
     /** A subscriber has got messages or commands. The operator must hear of that if this member turns out wrong. */
     public void onStreamed()
     {
-        comparison.streamedToIndex = applier.appliedIndex();
+        comparison.streamedToIndex = applier.appliedIndex() + (applier.isBetweenTimers() ? 1 : 0);
     }
 
     /** A snapshot of this member's state at an index is about to be durable. */

@@ -9,6 +9,7 @@ import io.ukehi.internal.snapshot.SnapshotOutput;
 import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.internal.statemachine.Sessions;
 import io.ukehi.internal.storage.Storage;
+import io.ukehi.internal.timing.CycleBudget;
 import io.ukehi.log.StorageException;
 import io.ukehi.statemachine.SnapshotWriter;
 import org.agrona.DirectBuffer;
@@ -33,7 +34,7 @@ public final class FirstSnapshot implements SnapshotWriter
         this.term = term;
         store = SnapshotStore.open(storage, new SnapshotConfig(clusterId, 0, SnapshotConfig.CHUNK_LENGTH_DEFAULT, 1));
         output = store.take(1, term);
-        writer = new RecordWriter(output);
+        writer = new RecordWriter(output, new CycleBudget());
         writer.kind(RecordWriter.SESSIONS);
         write(new UnsafeBuffer(new byte[Sessions.HEAD_LENGTH]), 0, Sessions.HEAD_LENGTH);
         writer.kind(RecordWriter.STATE);

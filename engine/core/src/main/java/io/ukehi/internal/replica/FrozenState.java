@@ -127,7 +127,9 @@ final class FrozenState
 
     private boolean writeState()
     {
+        writer.isTimed = !applier.spotChecks().isTaskFaulty;
         final boolean isDone = runTask();
+        writer.isTimed = false;
         if (isDone)
         {
             closeTask();
@@ -135,6 +137,7 @@ final class FrozenState
         }
         if (null != task.mistake())
         {
+            applier.spotChecks().isTaskFaulty = true;
             // A stop would hit every member, while the log still has all that the snapshot lacks.
             applier.report(new IllegalStateException("the node has discarded the snapshot at index " +
                 manifest.index() + ", and keeps its log, because " + task.mistake()));

@@ -10,6 +10,7 @@ import io.ukehi.internal.os.DirectBuffers;
 import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.statemachine.CommandApplier;
 import io.ukehi.internal.statemachine.QueryFailure;
+import io.ukehi.internal.timing.CycleBudget;
 import io.ukehi.statemachine.QueryFailedException;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
@@ -38,6 +39,9 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  * No query waits for ever, although the leader may not hear this node, or the entries of a verdict may not come. A
  * sweep notes which queries wait. Those that still wait after {@link #SWEEP_INTERVAL_NS} are rejected, and the next
  * sweep follows when all have ended. So a query needs no time of its own, and ends within two intervals.
+ * Only the time for which the state machine answers earlier queries does not count.
+ * <p>
+ * The two rings take turns in being first to use the time that the {@link CycleBudget} has for queries.
  * <p>
  * Duty-cycle thread. Allocates nothing after construction, except for a query that fails.
  */
@@ -67,6 +71,7 @@ final class PendingReads
     private final Checks checks;
     private final ReplicaListener listener;
     private final int limit;
+    private final CycleBudget budget;
     private final OneToOneRingBuffer waiting;
     private final OneToOneRingBuffer arrived;
     private final ControlledMessageHandler onWaiting = this::onWaiting;
@@ -79,6 +84,12 @@ final class PendingReads
     private long verdictTail;
     /** Whether the next query waits for a later verdict. */
     private boolean isBeyond;
+    /** Whether this cycle has begun to answer, and whether a query has then found no time left. */
+    private boolean isAnswering;
+    private boolean isOutOfTime;
+    /** Whether the oldest query with a ticket waits only for time. */
+    private boolean isQueued;
+    private boolean areArrivedFirst;
     /** Position up to which queries had arrived before this cycle read its time. */
     private long arrivedBefore;
     private long sweptNs;
@@ -111,6 +122,7 @@ final class PendingReads
         this.checks = checks;
         this.listener = listener;
         this.limit = limit;
+        this.budget = applier.budget();
         this.waiting = ring(queueLength);
         this.arrived = ring(queueLength);
     }
@@ -214,8 +226,38 @@ final class PendingReads
         verdictIndexes[last] = LOST == index || LOST == verdictIndexes[last] ? LOST : index;
     }
 
-    /** Answers all queries for which the applied state is new enough. Returns work done. */
+    boolean isEmpty()
+    {
+        return waiting.consumerPosition() == waiting.producerPosition() &&
+            arrived.consumerPosition() == arrived.producerPosition();
+    }
+
+    /** Answers the queries for which the applied state is new enough, while there is time. Returns work done. */
     int doWork()
+    {
+        final int workCount = areArrivedFirst ? doArrived() + doVerdicts() : doVerdicts() + doArrived();
+        if (isAnswering)
+        {
+            isAnswering = false;
+            areArrivedFirst = !areArrivedFirst && budget.slice.isOver();
+            budget.queries.end();
+        }
+        return workCount;
+    }
+
+    /** Whether there is time for another answer. A cycle without one reads no clock. */
+    private boolean takeTime()
+    {
+        if (!isAnswering && budget.queries.hasTime())
+        {
+            isAnswering = true;
+            budget.queries.begin();
+        }
+        isOutOfTime = !isAnswering || budget.slice.isOver();
+        return !isOutOfTime;
+    }
+
+    private int doVerdicts()
     {
         int workCount = 0;
         while (verdictHead < verdictTail && workCount < limit && checks.isReadable())
@@ -233,7 +275,9 @@ final class PendingReads
                 confirmedTicket = verdictTickets[slot];
             }
             isBeyond = false;
-            while (!isBeyond && waiting.consumerPosition() < waiting.producerPosition() && workCount < limit)
+            isOutOfTime = false;
+            while (!isBeyond && !isOutOfTime && waiting.consumerPosition() < waiting.producerPosition() &&
+                workCount < limit)
             {
                 // This reads up to the end of the ring's memory at most. The next round reads the rest.
                 workCount += waiting.controlledRead(onWaiting, limit - workCount);
@@ -244,13 +288,15 @@ final class PendingReads
             }
             verdictHead++;
         }
-        return workCount + doArrived();
+        return workCount;
     }
 
     private int doArrived()
     {
         int workCount = 0;
-        while (arrived.consumerPosition() < arrivedBefore && workCount < limit)
+        // The next cycles will end an entry that has paused for want of time, and that needs no leader.
+        isOutOfTime = applier.isPausedForTime();
+        while (!isOutOfTime && arrived.consumerPosition() < arrivedBefore && workCount < limit)
         {
             workCount += arrived.controlledRead(onArrived, limit - workCount);
         }
@@ -260,6 +306,8 @@ final class PendingReads
     /** Rejects the queries that have waited too long. Returns work done. */
     int doTimeouts(final long nowNs)
     {
+        sweptNs = isQueued ? nowNs : sweptNs;
+        isQueued = false;
         if (sweptTo <= waiting.consumerPosition() || nowNs - sweptNs >= SWEEP_INTERVAL_NS)
         {
             overdueTo = sweptTo;
@@ -312,9 +360,14 @@ final class PendingReads
         {
             reject(buffer, offset, codeOfLoss(CONSISTENCIES[type - 1]));
         }
-        else
+        else if (takeTime())
         {
             answer(CONSISTENCIES[type - 1], buffer, offset, length);
+        }
+        else
+        {
+            isQueued = true;
+            return ControlledMessageHandler.Action.ABORT;
         }
         return ControlledMessageHandler.Action.CONTINUE;
     }
@@ -339,6 +392,10 @@ final class PendingReads
         final Consistency consistency = CONSISTENCIES[type - 1];
         if (checks.isReadable() && isKnownGood(consistency, buffer.getLong(offset + NUMBER_OFFSET)))
         {
+            if (!takeTime())
+            {
+                return ControlledMessageHandler.Action.ABORT;
+            }
             answer(consistency, buffer, offset, length);
         }
         else
@@ -372,6 +429,8 @@ final class PendingReads
     {
         answer(buffer.getLong(offset + CLIENT_OFFSET), buffer.getLong(offset + CORRELATION_OFFSET), consistency,
             buffer, offset + HEADER_LENGTH, length - HEADER_LENGTH);
+        // Queries differ too much in cost to leave out a reading.
+        budget.slice.read();
     }
 
     /** Answers a query for which the state is new enough, or hands it back if its sender has no room. */
@@ -383,6 +442,11 @@ final class PendingReads
         final int offset,
         final int length)
     {
+        if (!listener.isAnswerWanted(clientId, correlationId))
+        {
+            listener.onQuery(clientId, correlationId, QueryCode.REJECTED_BACK_PRESSURED, 0, NOTHING, 0, 0);
+            return;
+        }
         if (Consistency.STALE != consistency && checks.isDisputed())
         {
             listener.onQuery(clientId, correlationId, QueryCode.REJECTED_STATES_DIFFER, 0, NOTHING, 0, 0);

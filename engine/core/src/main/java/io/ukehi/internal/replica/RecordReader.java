@@ -6,6 +6,7 @@ import io.ukehi.internal.snapshot.SnapshotChunk;
 import io.ukehi.internal.snapshot.SnapshotChunks;
 import io.ukehi.internal.snapshot.SnapshotException;
 import io.ukehi.internal.snapshot.SnapshotManifest;
+import io.ukehi.internal.timing.TimeSlice;
 import io.ukehi.statemachine.SnapshotWriter;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -23,17 +24,21 @@ final class RecordReader
 
     private final SnapshotChunks input;
     private final Sink sink;
+    private final TimeSlice slice;
     /** The first part of a record that continues in the next chunk. */
     private final ExpandableArrayBuffer staged = new ExpandableArrayBuffer();
     private int stagedLength;
     private int chunk;
+    /** The bytes of the next chunk that were read before the time was over. */
+    private int chunkPosition;
     /** The content of the last record; null until that is read. */
     private String description;
 
-    RecordReader(final SnapshotChunks input, final Sink sink)
+    RecordReader(final SnapshotChunks input, final Sink sink, final TimeSlice slice)
     {
         this.input = input;
         this.sink = sink;
+        this.slice = slice;
     }
 
     /** Number of chunks read. */
@@ -55,7 +60,7 @@ final class RecordReader
     }
 
     /**
-     * Reads the chunks that are ready.
+     * Reads the chunks that are ready, until the time is over.
      *
      * @param maxBytes limit after which no further chunk is begun.
      * @return chunks read.
@@ -69,11 +74,15 @@ final class RecordReader
         }
         final int begin = chunk;
         int left = maxBytes;
-        while (!isEnded() && left > 0 && input.isReady(chunk))
+        while (!isEnded() && left > 0 && !slice.isOver() && input.isReady(chunk))
         {
             final DirectBuffer buffer = input.buffer(chunk);
             final int offset = input.offset(chunk);
             readChunk(buffer, offset + SnapshotChunk.HEADER_LENGTH, SnapshotChunk.payloadLength(buffer, offset));
+            if (chunkPosition > 0)
+            {
+                break;
+            }
             chunk++;
             input.position(chunk);
             left -= manifest.chunkLength();
@@ -88,8 +97,8 @@ final class RecordReader
     private void readChunk(final DirectBuffer buffer, final int offset, final int length)
     {
         final int end = offset + length;
-        int at = offset;
-        while (at < end && !isEnded())
+        int at = offset + chunkPosition;
+        while (at < end && !isEnded() && !slice.isOver())
         {
             if (0 == stagedLength && end - at >= RecordWriter.HEADER_LENGTH &&
                 end - at - RecordWriter.HEADER_LENGTH >= recordLength(buffer, at))
@@ -103,6 +112,7 @@ final class RecordReader
                 at += stage(buffer, at, end - at);
             }
         }
+        chunkPosition = at < end ? at - offset : 0;
         if (isEnded() && (at < end || chunk + 1 != input.manifest().chunkCount()))
         {
             throw damage("something follows its end");
@@ -146,6 +156,7 @@ final class RecordReader
         else
         {
             sink.onRecord(kind, buffer, offset + RecordWriter.HEADER_LENGTH, length);
+            slice.onCall();
         }
     }
 

@@ -48,7 +48,7 @@ final class StateLoad
         this.loader = applier.load();
         this.pushes = applier.pushes().load();
         this.keys = applier.loadKeys();
-        this.reader = new RecordReader(input, this::onRecord);
+        this.reader = new RecordReader(input, this::onRecord, applier.budget().slice);
     }
 
     SnapshotManifest manifest()
@@ -56,18 +56,19 @@ final class StateLoad
         return input.manifest();
     }
 
-    /** Loads a slice. Returns chunks read. */
+    /** Loads a slice. Returns work done. */
     int doWork(final long nowNs)
     {
         final int chunkLength = input.manifest().chunkLength();
         int chunks = 0;
         recordsInSlice = 0;
+        applier.budget().slice.begin(applier.budget().cycleNs());
         while (chunks * chunkLength < SLICE_LENGTH && recordsInSlice < SLICE_RECORDS && !waitsForLoader(nowNs) &&
             reader.doWork(chunkLength) > 0)
         {
             chunks++;
         }
-        return chunks;
+        return Math.max(chunks, Math.min(1, recordsInSlice));
     }
 
     private boolean waitsForLoader(final long nowNs)

@@ -3,6 +3,7 @@ package io.ukehi.internal.replica;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.ukehi.internal.snapshot.SnapshotInput;
+import io.ukehi.internal.timing.TimeSlice;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
@@ -22,7 +23,7 @@ final class StateRecords implements AutoCloseable
     StateRecords(final SnapshotInput input)
     {
         this.input = input;
-        this.reader = new RecordReader(input, this::onRecord);
+        this.reader = new RecordReader(input, this::onRecord, new TimeSlice());
     }
 
     private void onRecord(final int kind, final DirectBuffer record, final int offset, final int recordLength)

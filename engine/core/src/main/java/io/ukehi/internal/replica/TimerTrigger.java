@@ -19,7 +19,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class TimerTrigger
 {
-    /** Greatest number of timers for one entry. All of them fire in one cycle, which delays everything else. */
+    /** Greatest number of timers for one entry. Commands and queries wait for all of them, so slow ones are fewer. */
     private static final int LIMIT = 512;
 
     /** Pause after the log has refused the entry. */
@@ -29,7 +29,8 @@ final class TimerTrigger
     private final CommandApplier applier;
     private final UnsafeBuffer entry = new UnsafeBuffer(new byte[TimerEntryEncoder.BLOCK_LENGTH]);
     private final Decisions decisions;
-    private final int timerLimit;
+    private final TimerEntryEncoder encoder = new TimerEntryEncoder().wrap(entry, 0);
+    private final int maxTimers;
     private long entryTerm;
     private long entryIndex;
     /** Whether the log has refused the last entry. */
@@ -42,8 +43,7 @@ final class TimerTrigger
         this.raft = raft;
         this.applier = applier;
         this.decisions = decisions;
-        timerLimit = Math.min(LIMIT, applyLimit);
-        new TimerEntryEncoder().wrap(entry, 0).timerLimit(timerLimit);
+        maxTimers = Math.min(LIMIT, applyLimit);
     }
 
     /** Does the work of a cycle, after committed entries were applied. Returns the number of appended entries. */
@@ -53,6 +53,8 @@ final class TimerTrigger
         {
             return 0;
         }
+        final int timerLimit = Math.min(maxTimers, applier.timerCost.countWithin(ApplyWindow.TARGET_NS));
+        encoder.timerLimit(timerLimit);
         final long index = decisions.areMadeHere() ?
             decisions.propose(timerLimit) : raft.propose(EntryType.TIMER, entry, 0, entry.capacity());
         isRefused = index < 0;

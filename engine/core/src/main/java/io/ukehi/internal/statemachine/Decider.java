@@ -1,6 +1,7 @@
 package io.ukehi.internal.statemachine;
 
 import io.ukehi.statemachine.CommandHeader;
+import java.util.function.BooleanSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -111,8 +112,20 @@ public interface Decider
     {
     }
 
-    /** Applies a committed decision, and returns the number of events that it had. It may use the engine's services. */
-    default int apply(final CommandHeader header, final DirectBuffer buffer, final int offset, final int length)
+    /**
+     * Applies a committed decision. It may use the engine's services.
+     *
+     * @param isResumed whether the last call has paused in this decision.
+     * @param mustPause is asked after each event.
+     * @return false if it has paused before its last event.
+     */
+    default boolean apply(
+        final CommandHeader header,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length,
+        final boolean isResumed,
+        final BooleanSupplier mustPause)
     {
         throw new UnsupportedOperationException("this state machine applies no decisions");
     }

@@ -496,6 +496,14 @@ class SessionGateTest
     }
 
     @Test
+    void shouldWriteOneEntryForARepeatedRequestForASession()
+    {
+        final long index = replica.gate().open(ALICE);
+        assertEquals(SessionGate.DONE, replica.gate().open(ALICE));
+        assertEquals(index + 1, replica.gate().open(BOB), "the repetition takes neither an entry nor a place");
+    }
+
+    @Test
     void shouldOpenNoMoreSessionsThanThereMayBe()
     {
         open(ALICE);

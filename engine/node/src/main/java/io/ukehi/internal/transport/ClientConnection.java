@@ -109,14 +109,14 @@ final class ClientConnection
 
     boolean hasRoomForQuery()
     {
-        return outbox.queryCount < ClientFrontendConfig.QUERY_LIMIT;
+        return outbox.queries.hasRoom();
     }
 
     /** Counts another waiting query, which came in a version of the schema. */
-    void onQuery(final int version)
+    void onQuery(final long correlationId, final int version)
     {
         queryVersion = version;
-        outbox.queryCount++;
+        outbox.queries.add(correlationId);
     }
 
     /** Whether the client knows {@link QueryCode#FAILED}. */

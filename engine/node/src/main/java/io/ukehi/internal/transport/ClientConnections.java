@@ -420,6 +420,11 @@ final class ClientConnections implements AutoCloseable
                 ArrayListUtil.fastUnorderedRemove(busy, i);
             }
         }
+        if (busy.size() > 1)
+        {
+            // The first client may use up the time for held queries, so the clients take turns.
+            busy.addFirst(busy.removeLast());
+        }
         return workCount;
     }
 

@@ -34,6 +34,10 @@ public final class ClientRequest
          * #buffer}.
          */
         QUERY,
+        /** The client still waits for the query with the {@link #correlationId}. Also {@link #version}. */
+        AWAIT_QUERY,
+        /** The client has given up the query with the {@link #correlationId}. */
+        CANCEL_QUERY,
 
         /** {@link #correlationId}, {@link #operation}, {@link #targetId} and {@link #member}. */
         ADMIN,

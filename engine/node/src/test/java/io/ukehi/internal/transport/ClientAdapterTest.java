@@ -53,6 +53,7 @@ class ClientAdapterTest
             final String ids = id + " " + request.correlationId;
             heard.add(switch (request.type)
             {
+                case AWAIT_QUERY, CANCEL_QUERY -> request.type + " " + request.correlationId;
                 case CONNECT -> "connect" + ids + " " + request.channel + " " + request.streamId + " " +
                     request.endpointCount;
                 case STATUS -> "status" + ids + " " + request.channel + " " + request.streamId;

@@ -7,7 +7,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** A stream in memory, which holds so many fragments. */
-public final class MemoryOutlet implements Outlet
+public class MemoryOutlet implements Outlet
 {
     private record Fragment(int flags, int messageLength, UnsafeBuffer bytes)
     {
@@ -27,8 +27,8 @@ public final class MemoryOutlet implements Outlet
         this.termLength = termLength;
     }
 
-    /** Passes at most so many fragments to an assembler. Returns how many it has taken. */
-    int deliver(final MessageAssembler to, final int limit)
+    /** Passes at most so many fragments to a receiver. Returns how many it has taken. */
+    public int deliver(final FragmentReceiver to, final int limit)
     {
         int count = 0;
         for (; count < limit && !fragments.isEmpty(); count++)

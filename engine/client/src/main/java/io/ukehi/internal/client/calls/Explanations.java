@@ -169,7 +169,7 @@ public final class Explanations
 
     RuntimeException queryTooLong(final int length)
     {
-        final int limit = core.maxSentQueryLength();
+        final int limit = core.queries().maxSentLength();
         return exceptions.queryRejected(QueryCode.REJECTED_TOO_LARGE, "the query is refused: it has " + length +
             " bytes, and " + (length > QueryLength.MAX || length <= limit ? QueryLength.RULE :
             "this client's streams carry queries of at most " + limit + " bytes: split it, or raise " +

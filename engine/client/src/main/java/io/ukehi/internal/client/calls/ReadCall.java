@@ -5,20 +5,26 @@ import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.internal.client.ClientSettings;
 import io.ukehi.internal.client.ResultCodes;
 import io.ukehi.internal.client.cycle.ClientCore;
+import io.ukehi.internal.client.reads.QueryHolders;
+import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 
-import java.util.concurrent.TimeUnit;
-
 /**
- * Sends a query again until it is answered or the timeout has passed: to the present leader, or to one member after
- * another. That is safe, because a query changes nothing.
+ * Asks for the answer to a query until the timeout has passed: the present leader, or one member after another.
+ * <p>
+ * A query may be expensive, so no member gets it again unless it has said that it does not have it. A silent member may
+ * have failed, or may be running this very query. So the call then asks a second member too, but a third one only much
+ * later, or a slow query would block one member after another. The first answer ends the call. Each attempt was sent
+ * after the call began, so each answer is as fresh as the call's consistency promises.
  */
 final class ReadCall extends ClientCall
 {
-    /** A query without an answer is sent again after this time, then after twice as long, and so on. */
-    private static final long FIRST_TRY_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    /** The time between two follow-ups, and the silence after which the call asks another member. */
+    private static final long PATIENCE_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    /** Two silent members have so much time, but at most half of the call's timeout. */
+    private static final long LONG_PATIENCE_NS = TimeUnit.SECONDS.toNanos(5);
 
-    /** The correlation id of the attempt in flight; 0 if there is none. */
+    /** The correlation id of the attempts in flight; 0 if there is none. */
     long id;
 
     private Consistency consistency;
@@ -27,9 +33,12 @@ final class ReadCall extends ClientCall
     private DirectBuffer buffer;
     private int offset;
     private int length;
-    /** When the attempt in flight is given up, or the next one begins. */
+    /** When the next attempt may begin, and when the last one began. */
     private long dueNs;
-    private long tryNs;
+    private long sentNs;
+    private long followUpNs;
+    /** The silence after which a member of an earlier release gets a copy. It doubles with each attempt. */
+    private long copyNs;
     private QueryCode refusal;
 
     /** The parameters are those of {@code UkehiClient.offerQuery}. The buffer must not change. Returns this. */
@@ -55,7 +64,7 @@ final class ReadCall extends ClientCall
     {
         super.start(ofClient, explanations);
         dueNs = beganNs();
-        tryNs = FIRST_TRY_NS;
+        copyNs = PATIENCE_NS;
         refusal = QueryCode.NULL_VAL;
         if (Consistency.STALE != consistency)
         {
@@ -71,7 +80,6 @@ final class ReadCall extends ClientCall
         {
             return isEnded();
         }
-        forgetAttempt();
         if (failIfAny(explain.refusal()))
         {
             return true;
@@ -80,30 +88,61 @@ final class ReadCall extends ClientCall
         {
             return end(explain.notAnswered(refusal, timeoutNs));
         }
+        if (0 != id)
+        {
+            retry(nowNs);
+            return false;
+        }
         final long result = core.offerQuery(consistency, maxLagNs, memberId, buffer, offset, length);
         if (result > 0)
         {
             id = result;
-            dueNs = nowNs + tryNs;
+            core.queries().keepForCall(id);
+            onSent(nowNs);
+            followUpNs = dueNs;
         }
         return ResultCodes.MESSAGE_TOO_LARGE == result && end(explain.queryTooLong(length));
     }
 
-    /** The member that was asked may have ended. */
-    private void forgetAttempt()
+    private void onSent(final long nowNs)
     {
-        if (0 != id)
+        sentNs = nowNs;
+        dueNs = nowNs + PATIENCE_NS;
+    }
+
+    private void retry(final long nowNs)
+    {
+        final QueryHolders holders = core.queries().holders();
+        if (nowNs - followUpNs >= 0)
         {
-            core.forgetQuery(id);
-            id = 0;
-            tryNs *= 2;
+            followUpNs = nowNs + PATIENCE_NS;
+            holders.followUp(id,  nowNs);
+        }
+        dueNs = nowNs + core.settings().backoffMinNs();
+        if (!holders.hasAnyAnsweredSince(id, nowNs - PATIENCE_NS) && !repeat(holders, nowNs) &&
+            nowNs - sentNs >= copyNs)
+        {
+            holders.forgetOlder(id);
+            copyNs *= repeat(holders, nowNs) ? 2 : 1;
         }
     }
 
-    /** The attempt in flight has ended. Returns whether it has brought the answer. */
+    /** Returns whether a further member has got the query. */
+    private boolean repeat(final QueryHolders holders, final long nowNs)
+    {
+        final boolean mayAskMore = holders.count(id) < 2 || nowNs - sentNs >= Math.min(LONG_PATIENCE_NS, timeoutNs / 2);
+        if (mayAskMore && core.queries().repeat(id, consistency, maxLagNs, memberId, buffer, offset, length))
+        {
+            onSent(nowNs);
+            return true;
+        }
+        return false;
+    }
+
+    /** An attempt has ended. Returns whether it has brought the answer. */
     boolean onAnswer(final QueryCode code, final DirectBuffer answer, final int answerOffset, final int answerLength)
     {
-        id = 0;
+        id = core.queries().isOpen(id) ? id : 0;
         if (QueryCode.ANSWERED == code)
         {
             return end(null);
@@ -128,7 +167,11 @@ final class ReadCall extends ClientCall
     /** Nobody wants the answer any more. */
     void drop()
     {
-        forgetAttempt();
+        if (0 != id)
+        {
+            core.queries().forget(id);
+            id = 0;
+        }
         buffer = null;
     }
 }

@@ -14,6 +14,7 @@ import io.ukehi.codecs.client.MessageHeaderEncoder;
 import io.ukehi.codecs.client.OpenSenderEncoder;
 import io.ukehi.codecs.client.OpenSessionEncoder;
 import io.ukehi.codecs.client.QueryEncoder;
+import io.ukehi.codecs.client.QueryFollowUpEncoder;
 import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StatusRequestEncoder;
 import io.ukehi.codecs.client.SubscribeEncoder;
@@ -46,6 +47,7 @@ public final class RequestPublisher
     private final CommandEncoder command = new CommandEncoder();
     private final AdminRequestEncoder admin = new AdminRequestEncoder();
     private final QueryEncoder query = new QueryEncoder();
+    private final QueryFollowUpEncoder followUp = new QueryFollowUpEncoder();
     private final SubscribeEncoder subscribe = new SubscribeEncoder();
     private final KeepAliveEncoder keepAlive = new KeepAliveEncoder();
     private final ConnectEncoder connect = new ConnectEncoder();
@@ -102,6 +104,13 @@ public final class RequestPublisher
             .consistency(consistency);
         buffer.putBytes(QUERY_OFFSET, bytes, offset, length);
         return send(to, QUERY_OFFSET + length);
+    }
+
+    /** Only for a member that {@link Member#takesFollowUps()}. */
+    public boolean followUp(final Member to, final long correlationId, final boolean isWanted)
+    {
+        followUp.wrapAndApplyHeader(buffer, 0, header).correlationId(correlationId).isWanted((short)(isWanted ? 1 : 0));
+        return send(to, followUp.limit()) > 0;
     }
 
     /** The parameters are the fields of a Subscribe, and bytes for the source. */

@@ -59,6 +59,12 @@ public final class OutstandingQueries
         return deadlinesNs.containsKey(correlationId);
     }
 
+    /** The deadline of a query; the given time if the query is not here. */
+    long deadlineNs(final long correlationId, final long otherwiseNs)
+    {
+        return deadlinesNs.getOrDefault(correlationId, otherwiseNs);
+    }
+
     /** Removes a query; false if it is not here. */
     public boolean remove(final long correlationId)
     {

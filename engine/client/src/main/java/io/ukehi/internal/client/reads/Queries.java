@@ -4,25 +4,29 @@ import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.QueryReplyDecoder;
 import io.ukehi.internal.aeron.stream.Envelope;
+import io.ukehi.internal.bounded.OfferLimit;
 import io.ukehi.internal.client.ClientCounts;
 import io.ukehi.internal.client.ClientSettings;
 import io.ukehi.internal.client.Listeners;
 import io.ukehi.internal.client.ResultCodes;
 import io.ukehi.internal.client.leader.LeaderLink;
 import io.ukehi.internal.client.leader.MemberClusters;
+import io.ukehi.internal.client.link.ClientPort;
 import io.ukehi.internal.client.link.ClientTransport;
 import io.ukehi.internal.client.link.Member;
 import io.ukehi.internal.client.link.Members;
 import io.ukehi.internal.client.link.RequestPublisher;
 import io.ukehi.internal.client.link.ResponseAdapter;
-import org.agrona.DirectBuffer;
-import org.agrona.concurrent.NanoClock;
-
 import java.util.Objects;
+import org.agrona.DirectBuffer;
+import org.agrona.collections.LongHashSet;
+import org.agrona.concurrent.NanoClock;
 
 /**
  * The queries in flight. A query may go to any member that this client is connected to, because only those can answer
- * it. Owned by the thread that uses the client; allocates nothing in the steady state.
+ * it. The query of a call may be {@linkplain #repeat repeated} at further members, and the first answer ends it.
+ * <p>
+ * Owned by the thread that uses the client; allocates nothing in the steady state.
  */
 public final class Queries
 {
@@ -30,6 +34,7 @@ public final class Queries
         ResponseAdapter.byValue(QueryCode.values(), QueryCode::value, QueryCode.NULL_VAL);
 
     private final Members members;
+    private final ClientPort port;
     private final RequestPublisher requests;
     private final LeaderLink leader;
     private final MemberClusters clusters;
@@ -38,6 +43,11 @@ public final class Queries
     private final ClientCounts counts;
     private final long timeoutNs;
     private final OutstandingQueries outstanding;
+    private final QueryHolders holders;
+    /** The queries of calls, which have their own timeouts. */
+    private final LongHashSet ofCalls = new LongHashSet();
+    private final OfferLimit offerLimit = new OfferLimit(OfferLimit.ANY_BURST);
+    private long polledNs;
     private long lastCorrelationId;
     private Member nextMember;
     private int maxSentLength;
@@ -55,11 +65,13 @@ public final class Queries
         this.listeners = listeners;
         this.counts = counts;
         members = transport.members();
+        port = transport.port();
         requests = transport.requests();
         nextMember = transport.firstMember();
         clock = settings.nanoClock();
         timeoutNs = settings.messageTimeoutNs();
         outstanding = new OutstandingQueries(settings.maxOutstanding());
+        holders = new QueryHolders(members, requests, leader);
     }
 
     /** Sends a query to the leader or a member; as {@code UkehiClient.offerQuery}. */
@@ -71,14 +83,15 @@ public final class Queries
         final int offset,
         final int length)
     {
-        final boolean isForLeader = Consistency.LINEARIZABLE == consistency || Consistency.LEASE == consistency;
+        final boolean isForLeader = isForLeader(consistency);
         if (isForLeader && !leader.isFound())
         {
             return leader.whyNoLeader();
         }
-        final Member member = isForLeader ? leader.member() : choose(memberId);
+        final Member member = isForLeader ? leader.member() : choose(memberId, OutstandingQueries.NONE);
         final long nowNs = clock.nanoTime();
-        final long refusal = refusalOf(member, length, nowNs);
+        final boolean isFull = outstanding.isFull() || 0 == offerLimit.room(outstanding.size(), clock);
+        final long refusal = isFull ? ResultCodes.BACK_PRESSURED : refusalOf(member, length, nowNs);
         if (refusal >= 0)
         {
             // If the copy failed later, a part of the message would already be in the stream.
@@ -92,11 +105,63 @@ public final class Queries
             return result;
         }
         outstanding.add(++lastCorrelationId, nowNs + timeoutNs);
+        holders.add(lastCorrelationId, member);
         return lastCorrelationId;
     }
 
+    private static boolean isForLeader(final Consistency consistency)
+    {
+        return Consistency.LINEARIZABLE == consistency || Consistency.LEASE == consistency;
+    }
+
+    /** A call takes over a query that was just offered. It does not expire, and ends only with its last holder. */
+    public void keepForCall(final long correlationId)
+    {
+        ofCalls.add(correlationId);
+    }
+
+    /** Whether the query of a call may still get an answer. */
+    public boolean isOpen(final long correlationId)
+    {
+        return ofCalls.contains(correlationId);
+    }
+
+    public QueryHolders holders()
+    {
+        return holders;
+    }
+
+    /** Sends a call's query to a member that may answer it and does not have it yet. Returns whether there was one. */
+    public boolean repeat(
+        final long correlationId,
+        final Consistency consistency,
+        final long maxLagNs,
+        final int memberId,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length)
+    {
+        if (clusters.isSplit() || !clusters.isSettled())
+        {
+            return false;
+        }
+        final Member member = isForLeader(consistency) ? leader.member() : choose(memberId, correlationId);
+        if (null == member || holders.has(correlationId, member))
+        {
+            return false;
+        }
+        final boolean isSent = 0 == refusalOf(member, length, clock.nanoTime()) &&
+            requests.query(member, correlationId, consistency, maxLagNs, buffer, offset, length) > 0;
+        if (isSent)
+        {
+            holders.add(correlationId, member);
+        }
+        nextMember = isForLeader(consistency) ? nextMember : isSent ? member : members.after(member);
+        return isSent;
+    }
+
     /** The given member, or else one that can be reached: the leader only if there is no other. */
-    private Member choose(final int memberId)
+    private Member choose(final int memberId, final long correlationId)
     {
         if (Members.ANY != memberId)
         {
@@ -107,24 +172,25 @@ public final class Queries
             }
             return member;
         }
+        Member holder = null;
         Member member = nextMember;
         for (int i = 0; i < members.count(); i++, member = members.after(member))
         {
             if (member != leader.member() && member.isExpected && member.isConnected() && !clusters.isForeign(member))
             {
-                return member;
+                if (!holders.has(correlationId, member))
+                {
+                    return member;
+                }
+                holder = member;
             }
         }
-        return leader.isFound() ? leader.member() : nextMember;
+        return null != holder ? holder : leader.isFound() ? leader.member() : nextMember;
     }
 
     /** Why a query cannot be sent to a member now; 0 if it can. */
     private long refusalOf(final Member member, final int length, final long nowNs)
     {
-        if (outstanding.isFull())
-        {
-            return ResultCodes.BACK_PRESSURED;
-        }
         if (!leader.isOpen(member, nowNs) || 0 == member.maxMessageLength())
         {
             return ResultCodes.NOT_CONNECTED;
@@ -144,14 +210,25 @@ public final class Queries
     /** A member has answered. */
     public void onReply(final QueryReplyDecoder reply, final DirectBuffer buffer, final int offset, final int length)
     {
-        if (!outstanding.remove(reply.correlationId()))
+        final long id = reply.correlationId();
+        final QueryCode code = CODES[reply.codeRaw()];
+        final Member from = members.withId(reply.nodeId());
+        if (QueryCode.ANSWERED == code)
+        {
+            onAnswered(id, from);
+        }
+        if (!outstanding.contains(id) && !ofCalls.contains(id))
         {
             counts.late++;
             return;
         }
-        final QueryCode code = CODES[reply.codeRaw()];
-        listeners.onQuery(reply.correlationId(), code, reply.nodeId(), reply.index(), buffer, offset, length);
-        final Member from = members.withId(reply.nodeId());
+
+        holders.remove(id, from);
+        if (QueryCode.ANSWERED == code || !ofCalls.contains(id) || null == from || 0 == holders.count(id))
+        {
+            end(id);
+        }
+        listeners.onQuery(id, code, reply.nodeId(), reply.index(), buffer, offset, length);
         if (QueryCode.REJECTED_NOT_LEADER == code && null != from && from == leader.member())
         {
             leader.search(members.withId(reply.leaderId()), clock.nanoTime());
@@ -165,15 +242,45 @@ public final class Queries
         }
     }
 
+    /** Only late answers show an overload. A query without any may be lost, and must not hold back the next ones. */
+    private void onAnswered(final long correlationId, final Member from)
+    {
+        offerLimit.onWaited(polledNs + timeoutNs - outstanding.deadlineNs(correlationId, polledNs));
+        offerLimit.onEnded(1);
+        if (null != from)
+        {
+            from.answeredQueryId = correlationId;
+            from.answeredQueryNs = polledNs;
+        }
+    }
+
+    private void end(final long correlationId)
+    {
+        outstanding.remove(correlationId);
+        ofCalls.remove(correlationId);
+        holders.cancel(correlationId);
+    }
+
     /** Ends queries that have expired. */
     public int doWork(final long nowNs)
     {
+        polledNs = nowNs;
+        offerLimit.onPoll(nowNs);
         int workCount = 0;
         for (long id; OutstandingQueries.NONE != (id = outstanding.removeExpired(nowNs)); workCount++)
         {
-            listeners.onUnanswered(id);
+            if (!ofCalls.contains(id))
+            {
+                endUnanswered(id);
+            }
         }
-        return workCount;
+        return workCount + holders.sendCancellations();
+    }
+
+    private void endUnanswered(final long correlationId)
+    {
+        end(correlationId);
+        listeners.onUnanswered(correlationId);
     }
 
     /** Ends all queries, because their answers cannot come any more. Those that a listener offers meanwhile stay. */
@@ -183,16 +290,27 @@ public final class Queries
         int workCount = 0;
         for (long id; workCount < count && OutstandingQueries.NONE != (id = outstanding.removeOldest()); workCount++)
         {
-            listeners.onUnanswered(id);
+            endUnanswered(id);
+        }
+        // These have outlived the message timeout.
+        for (; !ofCalls.isEmpty(); workCount++)
+        {
+            endUnanswered(ofCalls.iterator().nextValue());
         }
         return workCount;
     }
 
-    /** Gives up a query without calling a listener. The next one goes to another member. */
+    /** Gives up a call's query without calling a listener. The next one goes to another member. */
     public void forget(final long correlationId)
     {
-        if (outstanding.remove(correlationId))
+        if (ofCalls.contains(correlationId))
         {
+            end(correlationId);
+            // The program may not poll again for long.
+            if (holders.sendCancellations() > 0)
+            {
+                port.send();
+            }
             nextMember = members.after(nextMember);
         }
     }
