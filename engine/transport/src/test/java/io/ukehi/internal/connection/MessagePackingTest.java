@@ -33,8 +33,9 @@ class MessagePackingTest
     @CsvSource(textBlock = """
         1376,  131072, 96,   9632,  seven full datagrams
         1376,  131072, 512,  16416, no datagram ends with a record
-        1376,  131072, 513,  1058,  long records share only one datagram
-        1376,  131072, 2000, 2032,  a record that is longer than a datagram
+        8160,  131072, 2305, 6947,  long records share only one datagram
+        1376,  131072, 2000, 16032, short records that are longer than a datagram
+        1376,  131072, 3000, 3032,  a long record that is longer than a datagram
         1376,  8192,   96,   1376,  a stream that has not grown
         65472, 131072, 96,   16640, datagrams that are longer than a short message
         0,     131072, 96,   128,   a stream that is not open yet
@@ -63,7 +64,7 @@ class MessagePackingTest
         final BufferPool pool = new BufferPool(Long.MAX_VALUE);
         final MessageAssembler assembler = new MessageAssembler(arrivals, image -> true, pool, GROWN, Long.MAX_VALUE);
         packing.fit(payload, GROWN);
-        for (int recordLength = 8; recordLength <= 512; recordLength += 7)
+        for (int recordLength = 8; recordLength <= 2304; recordLength += 31)
         {
             final int length = packedLength(recordLength);
             for (int at = 0; at < length; at += payload)
