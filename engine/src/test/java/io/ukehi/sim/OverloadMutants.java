@@ -30,7 +30,7 @@ final class OverloadMutants
             new Mutant("overload: a snapshot's loader ignores the time", 131, "internal/replica/RecordReader",
                 "slice.onCall();", ""),
             new Mutant("overload: slow commands hide behind cheap ones", 131, "internal/timing/TimeSlice",
-                " || isReminded", ""),
+                "callsLeft = 0;", ""),
             new Mutant("overload: a retry discards the earlier attempt", 132, CALL,
                 "retry(nowNs);", "core.queries().forget(id); id = 0;"),
             new Mutant("overload: a slow query goes to one member after another", 132, CALL,

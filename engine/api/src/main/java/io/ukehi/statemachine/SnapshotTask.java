@@ -7,8 +7,8 @@ package io.ukehi.statemachine;
 public interface SnapshotTask
 {
     /**
-     * Writes the next records until the writer has no room or no records are left. The node calls this once in each
-     * duty cycle. It should return after a few thousand steps, even if it has written nothing.
+     * Writes the next records until the writer has no room or no records are left. The node calls this at most once
+     * in each duty cycle. It should return after a few thousand steps, even if it has written nothing.
      *
      * @return true once the last record is written.
      */

@@ -23,7 +23,7 @@ public interface SnapshotWriter
      * Writes a record, which is copied.
      *
      * @param length the length of the record in bytes, 0 to {@link #MAX_RECORD_LENGTH}.
-     * @return false if there is no room for the whole record in this duty cycle. Then return from
+     * @return false if there is no room or no time for the whole record in this duty cycle. Then return from
      *         {@link SnapshotTask#doWork}, and write the same record again first in the next call.
      */
     boolean write(DirectBuffer buffer, int offset, int length);

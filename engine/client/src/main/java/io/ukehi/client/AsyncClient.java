@@ -206,8 +206,8 @@ public final class AsyncClient implements AutoCloseable
     }
 
     /**
-     * Sends a query to the state machine, without an entry in the log. The client repeats the query until it is
-     * answered or the message timeout has passed.
+     * Sends a query to the state machine, without an entry in the log. The client asks for the answer until
+     * the message timeout has passed.
      *
      * @return a future that completes with the answer, or fails with an exception that
      *         {@link UkehiClient#read(ReadConsistency, byte[])} would throw.

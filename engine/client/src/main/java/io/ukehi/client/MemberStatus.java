@@ -18,7 +18,7 @@ import io.ukehi.raft.MemberState;
  * @param commitIndex   up to which it knows entries to be committed.
  * @param appliedIndex  up to which its state machine has applied them.
  * @param stateDigest   digest of the state machine at {@code appliedIndex}: equal on members that applied the same.
- *                      It is 0 while the member has paused between the timers of an entry. It also differs if two
+ *                      It may be 0 while the member pauses between the timers of an entry. It also differs if two
  *                      builds use different words in a reply that the members keep for a client.
  * @param electionCount elections it has stood in since it started.
  * @param errorCount    errors it has counted since it started.

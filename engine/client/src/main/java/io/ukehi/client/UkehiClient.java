@@ -670,7 +670,7 @@ public final class UkehiClient implements AutoCloseable
     }
 
     /**
-     * Asks the state machine and waits, without an entry in the log. The client asks again until the message timeout.
+     * Asks the state machine and waits, without an entry in the log. The call waits until the message timeout.
      *
      * @return the state machine's answer.
      * @throws QueryRejectedException if the members refused the query. It has changed nothing.

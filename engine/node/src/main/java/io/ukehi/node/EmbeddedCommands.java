@@ -251,7 +251,10 @@ final class EmbeddedCommands
         // The ring holds fewer cheap commands anyway, so they need not pay for sharing the limit between threads.
         final long maxId = count >= ring.capacity() / CommandEntryDecoder.BLOCK_LENGTH ?
             Long.MAX_VALUE : (isHeld ? readId : nextCorrelationId.get()) + Math.max(count, OfferLimit.BURST);
-        if (maxId != maxOfferedId)
+        // A poll also ends early at the end of the ring's memory, and at a command that is still being written.
+        final boolean isPollShort = Long.MAX_VALUE != maxId && !isHeld && ring.size() > 0 &&
+            nextCorrelationId.get() > maxOfferedId;
+        if (maxId != maxOfferedId && !isPollShort)
         {
             maxOfferedId = maxId;
         }

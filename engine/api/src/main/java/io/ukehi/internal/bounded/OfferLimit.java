@@ -43,10 +43,12 @@ public final class OfferLimit
         isRefusing = false;
         if (Math.abs(nowNs - periodNs) >= PERIOD_NS)
         {
+            // An idle client need not poll, and what it has seen long ago says nothing about the present.
+            final boolean isRecent = Math.abs(nowNs - periodNs) < 2 * PERIOD_NS;
             periodNs = nowNs;
-            endedBefore = ended;
+            endedBefore = isRecent ? ended : 0;
             ended = 0;
-            wasLate = isLate;
+            wasLate = isRecent && isLate;
             isLate = false;
         }
     }

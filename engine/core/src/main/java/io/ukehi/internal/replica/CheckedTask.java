@@ -34,7 +34,7 @@ public final class CheckedTask
     }
 
     private static final String AFTER_FALSE = "SnapshotWriter.write returned false, but the task ";
-    private static final String RULE =
+    static final String RULE =
         "After false, return false from doWork, and write the same record first in the next call";
     private static final String TWO_THREADS =
         "its SnapshotWriter was used by two threads at once. Write one record after the other";
@@ -436,7 +436,7 @@ public final class CheckedTask
             "on a clock, or on state that the task has not frozen. " + RULE);
     }
 
-    private void fail(final String text)
+    void fail(final String text)
     {
         if (null == mistake)
         {

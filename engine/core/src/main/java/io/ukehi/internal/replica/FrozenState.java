@@ -137,11 +137,11 @@ final class FrozenState
         }
         if (null != task.mistake())
         {
-            applier.spotChecks().isTaskFaulty = true;
             // A stop would hit every member, while the log still has all that the snapshot lacks.
             applier.report(new IllegalStateException("the node has discarded the snapshot at index " +
                 manifest.index() + ", and keeps its log, because " + task.mistake()));
         }
+        applier.spotChecks().isTaskFaulty |= task.hasFailed() && writer.hasLackedTime;
         applier.spotChecks().hashesEachRecord |= task.needsEachHash();
         return isDone && !task.hasFailed();
     }
@@ -173,6 +173,12 @@ final class FrozenState
         }
         catch (final Throwable thrown)
         {
+            if (writer.hasLackedTime && thrown instanceof RuntimeException)
+            {
+                // The task of a small state may never have seen a refusal. Its next attempt has no limit of time.
+                task.fail("it has thrown " + thrown + " after write returned false. " + CheckedTask.RULE);
+                return false;
+            }
             throw applier.failure("SnapshotTask.doWork", thrown);
         }
     }

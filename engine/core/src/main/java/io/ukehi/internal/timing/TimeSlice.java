@@ -3,7 +3,7 @@ package io.ukehi.internal.timing;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Tells a series of calls when its time is over. A reading of the clock costs a tenth of a cheap command. So a slice
+ * Tells a series of calls when its time is over. A reading of the clock costs a third of a cheap command. So a slice
  * reads it after the first call, and then less often while the calls are cheap, down to once in {@link #MAX_STRIDE}.
  * <p>
  * So many slow calls could follow cheap ones unnoticed. Another thread limits that by calling {@link #remind()} now and
@@ -12,7 +12,7 @@ import org.agrona.concurrent.NanoClock;
 public final class TimeSlice
 {
     /** The greatest number of calls between two readings of the clock. */
-    public static final int MAX_STRIDE = 8;
+    public static final int MAX_STRIDE = 16;
 
     private static final long CHEAP_CALL_NS = 5_000;
 
@@ -23,7 +23,6 @@ public final class TimeSlice
     private int stride = 1;
     private int callsLeft;
     private boolean isOver;
-    private volatile boolean isReminded;
 
     /** Begins a slice of a length, and returns the present time. */
     public long begin(final long lengthNs)
@@ -39,7 +38,7 @@ public final class TimeSlice
     /** A call has ended. */
     public void onCall()
     {
-        if (--callsLeft <= 0 || isReminded)
+        if (--callsLeft <= 0)
         {
             read();
         }
@@ -53,10 +52,6 @@ public final class TimeSlice
         callsLeft = stride;
         readNs = nowNs;
         isOver = nowNs - endNs >= 0;
-        if (isReminded)
-        {
-            isReminded = false;
-        }
     }
 
     /** Whether no further call may begin. */
@@ -65,9 +60,12 @@ public final class TimeSlice
         return isOver;
     }
 
-    /** Any thread: the slice reads the clock after the present call. */
+    /**
+     * Any thread: the slice reads the clock after the present call. This is a data race on purpose, so that cheap calls
+     * pay for no barrier. If the duty cycle misses or overwrites the value, it reads the clock as planned.
+     */
     public void remind()
     {
-        isReminded = true;
+        callsLeft = 0;
     }
 }

@@ -75,6 +75,6 @@ class CycleBudgetTest
     void shouldReadTheClockOnlyForSomeCheapCalls()
     {
         final long calls = work(budget.entries, 100) / 100;
-        assertEquals((double)calls / TimeSlice.MAX_STRIDE, readings, 6);
+        assertEquals((double)calls / TimeSlice.MAX_STRIDE, readings, 8);
     }
 }

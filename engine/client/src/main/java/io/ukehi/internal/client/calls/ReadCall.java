@@ -21,7 +21,7 @@ final class ReadCall extends ClientCall
 {
     /** The time between two follow-ups, and the silence after which the call asks another member. */
     private static final long PATIENCE_NS = TimeUnit.MILLISECONDS.toNanos(500);
-    /** Two silent members have so much time, but at most half of the call's timeout. */
+    /** The wait before a third member is asked. It takes at most half of the call's timeout. */
     private static final long LONG_PATIENCE_NS = TimeUnit.SECONDS.toNanos(5);
 
     /** The correlation id of the attempts in flight; 0 if there is none. */
@@ -116,14 +116,16 @@ final class ReadCall extends ClientCall
         if (nowNs - followUpNs >= 0)
         {
             followUpNs = nowNs + PATIENCE_NS;
-            holders.followUp(id,  nowNs);
+            holders.followUp(id, nowNs);
         }
         dueNs = nowNs + core.settings().backoffMinNs();
         if (!holders.hasAnyAnsweredSince(id, nowNs - PATIENCE_NS) && !repeat(holders, nowNs) &&
             nowNs - sentNs >= copyNs)
         {
+            final int count = holders.count(id);
             holders.forgetOlder(id);
-            copyNs *= repeat(holders, nowNs) ? 2 : 1;
+            copyNs *= holders.count(id) < count ? 2 : 1;
+            repeat(holders, nowNs);
         }
     }
 

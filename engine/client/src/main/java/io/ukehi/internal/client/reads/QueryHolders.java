@@ -13,7 +13,7 @@ import org.agrona.collections.LongArrayQueue;
  */
 public final class QueryHolders
 {
-    /** A member has no more queries of one client. */
+    /** A member holds at most this many queries of one client. */
     private static final int MAX_CANCELLATIONS = 256;
 
     private final Members members;
