@@ -386,7 +386,7 @@
         <field name="clusterId" id="3" type="ClusterId"/>
         <field name="clientId" id="4" type="ClientId"/>
         <field name="correlationId" id="5" type="CorrelationId" description="That of the query"/>
-        <field name="isWanted" id="6" type="Flag" description="With 1, a node that no longer has the query answers REJECTED_BACK_PRESSURED, after any answer that it has sent. With 0, a node that still has the query neither runs nor answers it"/>
+        <field name="isWanted" id="6" type="Flag" description="With 1, a node that no longer has the query repeats its answer if it has kept that, at most once a second. Otherwise it answers REJECTED_BACK_PRESSURED, after any answer that it has sent. With 0, a node that still has the query neither runs nor answers it"/>
     </sbe:message>
 
     <sbe:message name="Subscribe" id="50" sinceVersion="3" description="A connected client subscribes to a source, or grants the node credit to send more. Bytes that depend on the source follow the block. The node answers every Subscribe with a StreamData">

@@ -28,9 +28,9 @@ final class OverloadMember extends SteppedMember
 
     /** The time that the duty cycle has reached, which is ahead of the cluster's while it works. */
     long clockNs;
+    final PerfectPort port;
 
     private final Overloads world;
-    private final PerfectPort port;
     private ClientFrontend frontend;
     private ClientService service;
 

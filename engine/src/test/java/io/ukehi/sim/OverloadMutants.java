@@ -39,6 +39,8 @@ final class OverloadMutants
                 " || holders.has(correlationId, member)", ""),
             new Mutant("overload: a member denies that it has a query", 132, DISPATCHER,
                 "!client.outbox.queries.contains(request.correlationId)", "true"),
+            new Mutant("overload: a slow query runs again if its answer is lost", 132, DISPATCHER,
+                "!to.onAnswerMissed(request.clientId, request.correlationId)", "true"),
             new Mutant("overload: a member runs a query that was given up", 132, DISPATCHER,
                 "queries.cancel(request.correlationId)", "queries.hasRoom()"),
             new Mutant("overload: the leader accepts all that the log can take", 133, "internal/replica/ApplyWindow",

@@ -14,6 +14,8 @@ final class OverloadReader
 {
     /** A member that has read no cancellation for so long has ignored it. */
     private static final long CANCEL_NS = 200 * SimSettings.MS;
+    /** The answer is lost if a member was silent for longer. Aeron bears ten seconds, which would make long runs. */
+    private static final long STREAM_TIMEOUT_NS = 2_000 * SimSettings.MS;
 
     private static final class Query
     {
@@ -71,7 +73,8 @@ final class OverloadReader
         world.check(query.runners.cardinality() <= 2, "retries do not multiply the work: three members run it", number);
         world.check(world.timeNs() - query.endedNs < CANCEL_NS, "no member runs a query that was given up", number);
         member.charge(query.extraNs);
-        query.answeredNs = Math.min(query.answeredNs, member.clockNs);
+        member.port.losesAnswer = query.extraNs > STREAM_TIMEOUT_NS;
+        query.answeredNs = member.port.losesAnswer ? query.answeredNs : Math.min(query.answeredNs, member.clockNs);
     }
 
     boolean isDone()

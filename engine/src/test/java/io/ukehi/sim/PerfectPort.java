@@ -1,5 +1,7 @@
 package io.ukehi.sim;
 
+import io.ukehi.codecs.client.MessageHeaderDecoder;
+import io.ukehi.codecs.client.QueryReplyDecoder;
 import io.ukehi.internal.aeron.encryption.Caller;
 import io.ukehi.internal.client.link.ClientEndpoint;
 import io.ukehi.internal.client.link.ClientPort;
@@ -12,10 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NoOpIdleStrategy;
 
-/** The port of a client or a member in a network without delays, faults and limits. */
+/** The port of a client or a member in a network without delays and limits. */
 final class PerfectPort implements ClientPort, FrontendPort
 {
     private static final int CLIENT_STREAM_ID = 4000;
@@ -24,6 +27,8 @@ final class PerfectPort implements ClientPort, FrontendPort
     BooleanSupplier isBusy = () -> false;
     /** Of a client. */
     FragmentReceiver receiver;
+    /** Whether the next answer to a query is lost. */
+    boolean losesAnswer;
 
     private final Map<String, PerfectPort> network;
     private final String channel;
@@ -49,6 +54,17 @@ final class PerfectPort implements ClientPort, FrontendPort
         boolean isHeld()
         {
             return isBusy.getAsBoolean();
+        }
+
+        @Override
+        public int offer(
+            final DirectBuffer head, final int offset, final int length,
+            final DirectBuffer rest, final int restOffset, final int restLength)
+        {
+            final boolean isLost = losesAnswer &&
+                QueryReplyDecoder.TEMPLATE_ID == new MessageHeaderDecoder().wrap(head, offset).templateId();
+            losesAnswer &= !isLost;
+            return isLost ? SENT : super.offer(head, offset, length, rest, restOffset, restLength);
         }
 
         /** No client changes its address. */

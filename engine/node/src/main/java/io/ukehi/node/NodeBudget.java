@@ -193,9 +193,10 @@ final class NodeBudget
     /** The heap that the settings decide: messages for snapshots, subscriptions, and requests that wait. */
     private long fixedHeapLength()
     {
+        final long slowAnswers = context.maxReplyLength();
         return 2L * context.pushRetention() + Streams.LIMIT * SUBSCRIPTION_LENGTH +
             ClientFrontendConfig.HELD_QUERIES_LENGTH + (long)SOURCE_BUFFERS * longestMessage() + TABLES_LENGTH +
-            ReplicaLimits.pendingHeapLength(context.pendingLimit()) + 2L * ShortFrames.MAX_LENGTH;
+            ReplicaLimits.pendingHeapLength(context.pendingLimit()) + 2L * ShortFrames.MAX_LENGTH + slowAnswers;
     }
 
     /** The rings of the kept replies have some slack, and a snapshot copies them. */

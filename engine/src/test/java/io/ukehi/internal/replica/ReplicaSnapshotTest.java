@@ -1,5 +1,11 @@
 package io.ukehi.internal.replica;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StreamCode;
@@ -29,6 +35,7 @@ import io.ukehi.raft.Role;
 import io.ukehi.sim.SimDisk;
 import io.ukehi.sim.Violation;
 import io.ukehi.statemachine.CommandHeader;
+import io.ukehi.statemachine.ForwardingStateMachine;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.statemachine.SnapshotTask;
@@ -50,12 +57,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-
-import static java.nio.charset.StandardCharsets.US_ASCII;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** A group of one on a simulated disk: snapshots taken, the log given up below them, and starts from both. */
 class ReplicaSnapshotTest
@@ -689,6 +690,44 @@ class ReplicaSnapshotTest
         final UnsafeBuffer command = new UnsafeBuffer(new byte[512]);
         final UnsafeBuffer key = new UnsafeBuffer(("key-" + number).getBytes(US_ASCII));
         replica.propose(command, 0, 16 + KvCodec.encodePut(command, 16, key, 0, key.capacity(), command, 400, 50));
+    }
+
+    @Test
+    void shouldGiveATaskThatBearsNoRefusalAllTheTimeAtItsNextAttempt()
+    {
+        final List<Boolean> writes = new ArrayList<>();
+        policy = SnapshotPolicy.BY_HAND;
+        machine = new ForwardingStateMachine(machine)
+        {
+            @Override
+            public SnapshotTask onTakeSnapshot()
+            {
+                return writer ->
+                {
+                    for (int i = 0; i < 3; i++)
+                    {
+                        nowNs += 10 * MS;
+                        writes.add(writer.write(new UnsafeBuffer(new byte[i + 1]), 0, i + 1));
+                        if (!writes.getLast())
+                        {
+                            throw new IllegalStateException("so few bytes always have room");
+                        }
+                    }
+                    return true;
+                };
+            }
+        };
+        start();
+        replica.timedBy(() -> nowNs, MS);
+        lead();
+        put(1);
+        for (int i = 0; i < 100_000 && 0 == replica.snapshotIndex(); i++)
+        {
+            replica.takeSnapshot();
+            cycle();
+        }
+        assertEquals(List.of(true, true, false, true, true, true), writes);
+        assertTrue(replica.snapshotIndex() > 0);
     }
 
     @Test

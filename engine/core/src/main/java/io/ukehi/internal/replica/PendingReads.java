@@ -43,7 +43,7 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  * <p>
  * The two rings take turns in being first to use the time that the {@link CycleBudget} has for queries.
  * <p>
- * Duty-cycle thread. Allocates nothing after construction, except for a query that fails.
+ * Duty-cycle thread. Allocates nothing after construction, except for a query that fails or is slow.
  */
 final class PendingReads
 {
@@ -72,6 +72,7 @@ final class PendingReads
     private final ReplicaListener listener;
     private final int limit;
     private final CycleBudget budget;
+    private final SlowAnswers slowAnswers;
     private final OneToOneRingBuffer waiting;
     private final OneToOneRingBuffer arrived;
     private final ControlledMessageHandler onWaiting = this::onWaiting;
@@ -123,6 +124,7 @@ final class PendingReads
         this.listener = listener;
         this.limit = limit;
         this.budget = applier.budget();
+        this.slowAnswers = new SlowAnswers(applier.queryReply().capacity());
         this.waiting = ring(queueLength);
         this.arrived = ring(queueLength);
     }
@@ -457,6 +459,7 @@ final class PendingReads
             listener.onQueryHeld(clientId, correlationId, consistency, query, offset, length);
             return;
         }
+        final long beganNs = budget.nowNs();
         final int replyLength;
         try
         {
@@ -475,6 +478,7 @@ final class PendingReads
         }
         else if (listener.hasRoomForAnswer(clientId, replyLength))
         {
+            keepIfSlow(clientId, correlationId, replyLength, beganNs);
             listener.onQuery(clientId, correlationId, QueryCode.ANSWERED, applier.appliedIndex(),
                 applier.queryReply(), 0, replyLength);
         }
@@ -482,6 +486,30 @@ final class PendingReads
         {
             listener.onQueryHeld(clientId, correlationId, consistency, query, offset, length);
         }
+    }
+
+    private void keepIfSlow(final long clientId, final long correlationId, final int length, final long beganNs)
+    {
+        final long nowNs = budget.nowNs();
+        if (nowNs - beganNs >= SlowAnswers.SLOW_NS)
+        {
+            final byte[] bytes = DirectBuffers.copyOf(applier.queryReply(), 0, length);
+            slowAnswers.add(new SlowAnswers.Answer(clientId, correlationId, applier.appliedIndex(), bytes, nowNs));
+        }
+    }
+
+    /** As {@link Replica#repeatAnswer}. */
+    boolean repeatAnswer(final long clientId, final long correlationId)
+    {
+        final SlowAnswers.Answer kept = checks.isWrong() ? null : slowAnswers.find(clientId, correlationId);
+        if (null != kept && budget.nowNs() - kept.sentNs >= SlowAnswers.SLOW_NS &&
+            listener.hasRoomForAnswer(clientId, kept.bytes.capacity()))
+        {
+            kept.sentNs = budget.nowNs();
+            listener.onQuery(
+                clientId, correlationId, QueryCode.ANSWERED, kept.index, kept.bytes, 0, kept.bytes.capacity());
+        }
+        return null != kept;
     }
 
     private void reject(final MutableDirectBuffer buffer, final int offset, final QueryCode code)

@@ -10,26 +10,25 @@ final class OpenQueries
 {
     private final LongHashSet ids = new LongHashSet();
     private final LongHashSet cancelled = new LongHashSet();
-    /** It can exceed the number of ids, because a client before protocol version 8 may use an id twice. */
-    private int count;
+    /** The queries beyond the number of ids. A client before protocol version 8 may use an id twice. */
+    private int duplicates;
 
     /** Cancelled queries make room at once, or the client's next ones would keep further cancellations unread. */
     boolean hasRoom()
     {
+        final int count = ids.size() + duplicates;
         return count - Math.min(cancelled.size(), ClientFrontendConfig.QUERY_LIMIT) < ClientFrontendConfig.QUERY_LIMIT;
     }
 
     void add(final long correlationId)
     {
-        ids.add(correlationId);
-        count++;
+        duplicates += ids.add(correlationId) ? 0 : 1;
     }
 
     void remove(final long correlationId)
     {
-        ids.remove(correlationId);
+        duplicates -= ids.remove(correlationId) || 0 == duplicates ? 0 : 1;
         cancelled.remove(correlationId);
-        count = Math.max(0, count - 1);
     }
 
     boolean contains(final long correlationId)
