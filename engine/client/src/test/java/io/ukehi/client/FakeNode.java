@@ -1,5 +1,6 @@
 package io.ukehi.client;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.Aeron;
@@ -29,6 +30,7 @@ import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.codecs.client.OpenSessionDecoder;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.QueryDecoder;
+import io.ukehi.codecs.client.QueryFollowUpDecoder;
 import io.ukehi.codecs.client.QueryReplyEncoder;
 import io.ukehi.codecs.client.RedirectEncoder;
 import io.ukehi.codecs.client.ReplyCode;
@@ -343,6 +345,7 @@ public final class FakeNode implements AutoCloseable
             }
             case AdminRequestDecoder.TEMPLATE_ID ->
                 onAdmin(new AdminRequestDecoder().wrapAndApplyHeader(message, offset, header));
+            case QueryFollowUpDecoder.TEMPLATE_ID -> onFollowUp(header);
             case QueryDecoder.TEMPLATE_ID ->
             {
                 query.wrapAndApplyHeader(message, offset, header);
@@ -523,5 +526,17 @@ public final class FakeNode implements AutoCloseable
         seal.seal(buffer, 0, length);
         buffer.getBytes(0, message);
         unsent.add(message);
+    }
+
+    /** This node keeps no query, so it has lost each one that a client still waits for. */
+    private void onFollowUp(final MessageHeaderDecoder of)
+    {
+        assertFalse(isOld, "a client sends no follow-up to an older member");
+        final QueryFollowUpDecoder followUp =
+            new QueryFollowUpDecoder().wrapAndApplyHeader(of.buffer(), of.offset(), of);
+        if (1 == followUp.isWanted())
+        {
+            answer(followUp.correlationId(), QueryCode.REJECTED_BACK_PRESSURED, 0, buffer, 0, 0);
+        }
     }
 }

@@ -13,6 +13,7 @@ import io.ukehi.raft.ReadConsistency.Level;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
@@ -20,6 +21,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Queries of a client, at nodes that answer as they are told. */
 @Timeout(60)
@@ -137,9 +140,11 @@ class UkehiClientQueryTest
 
     /** As when a member is killed after the query has reached it. */
     @Tag("long")
-    @Test
-    void shouldAskAgainWhenNoAnswerComes()
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldAskAgainWhenNoAnswerComes(final boolean areMembersOld)
     {
+        IntStream.rangeClosed(1, 3).forEach(id -> cluster.node(id).isOld = areMembersOld);
         client = cluster.connect(cluster.context().messageTimeoutNs(TimeUnit.HOURS.toNanos(1)));
         cluster.node(1).queryHandler = (node, id, bytes, offset, length) -> {};
         for (int i = 0; i < 3; i++)
