@@ -330,8 +330,8 @@ final class MutantCatalogue
             "        hasAsked = true;\n", "");
         MUTANTS.add(new Mutant("a read by lease is answered by a clock that was read before it", 27,
             "internal/replica/PendingReads", List.of(
-                new Mutant.Edit("while (arrived.consumerPosition() < arrivedBefore && workCount < limit)",
-                    "while (arrived.consumerPosition() < arrived.producerPosition() && workCount < limit)"),
+                new Mutant.Edit("!isOutOfTime && arrived.consumerPosition() < arrivedBefore",
+                    "!isOutOfTime && arrived.consumerPosition() < arrived.producerPosition()"),
                 new Mutant.Edit("if (arrived.consumerPosition() >= arrivedBefore)", "if (false)"))));
         add(26, "a question that is asked again has its old number", "internal/consensus/ReadIndex",
             "requestId = ++lastRequestId;", "requestId = NONE == requestId ? ++lastRequestId : requestId;");
