@@ -174,6 +174,7 @@
                                     <fileset dir="core/target/test-classes" excludes="**/*Test.class,**/*Test$*"
                                              includes="io/ukehi/sim/*,io/ukehi/internal/raft/*,**/RaftInvariants*"/>
                                     <fileset dir="store/target/test-classes" includes="**/Watches.class"/>
+                                    <fileset dir="transport/target/test-classes" includes="**/MemoryOutlet*"/>
                                 </sync>
                             </target>
                         </configuration>

@@ -1,8 +1,7 @@
 package io.ukehi.internal.connection;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.ArrayDeque;
+import java.util.Objects;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -52,7 +51,7 @@ public class MemoryOutlet implements Outlet
         final int secondOffset,
         final int secondLength)
     {
-        assertTrue(firstLength + secondLength <= maxMessageLength());
+        Objects.checkFromIndexSize(firstLength, secondLength, maxMessageLength());
         final UnsafeBuffer bytes = new UnsafeBuffer(new byte[firstLength + secondLength]);
         bytes.putBytes(0, first, firstOffset, firstLength);
         bytes.putBytes(firstLength, second, secondOffset, secondLength);
@@ -63,7 +62,7 @@ public class MemoryOutlet implements Outlet
     public int offerPart(
         final DirectBuffer buffer, final int offset, final int length, final int from, final int messageLength)
     {
-        assertTrue(length <= payloadLength);
+        Objects.checkFromIndexSize(0, length, payloadLength);
         final UnsafeBuffer bytes = new UnsafeBuffer(new byte[length]);
         bytes.putBytes(0, buffer, offset, length);
         final int flags =
