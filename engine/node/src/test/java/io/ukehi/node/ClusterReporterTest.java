@@ -32,4 +32,18 @@ class ClusterReporterTest
         assertEquals(1, reports.size());
         assertTrue(reports.get(0).endsWith("ukehi.members=1=a:1:2,2=b:1:2"), reports.get(0));
     }
+
+    @Test
+    void shouldReportTooLittleHeapOnlyBeyondTheDifferenceBetweenReleases()
+    {
+        final List<String> reports = new ArrayList<>();
+        final ClusterReporter reporter = new ClusterReporter(1, 1, () -> 1, reports::add);
+        reporter.onLittleTimerMemory(1500, 1600);
+        reporter.onLittleReplyMemory(15 << 20, 16 << 20);
+        assertEquals(List.of(), reports);
+
+        reporter.onLittleTimerMemory(1499, 1600);
+        reporter.onLittleReplyMemory(14 << 20, 16 << 20);
+        assertEquals(2, reports.size());
+    }
 }

@@ -141,7 +141,8 @@ final class FrozenState
             applier.report(new IllegalStateException("the node has discarded the snapshot at index " +
                 manifest.index() + ", and keeps its log, because " + task.mistake()));
         }
-        applier.spotChecks().isTaskFaulty |= task.hasFailed() && writer.hasLackedTime;
+        applier.spotChecks().isTaskFaulty |=
+            null != task.mistake() ? writer.hasLackedTime : task.hasFailed() && writer.lacksTime;
         applier.spotChecks().hashesEachRecord |= task.needsEachHash();
         return isDone && !task.hasFailed();
     }
@@ -173,7 +174,8 @@ final class FrozenState
         }
         catch (final Throwable thrown)
         {
-            if (writer.hasLackedTime && thrown instanceof RuntimeException)
+            if (writer.lacksTime && (thrown instanceof Exception || thrown instanceof AssertionError) &&
+                !(thrown.getCause() instanceof StorageException))
             {
                 // The task of a small state may never have seen a refusal. Its next attempt has no limit of time.
                 task.fail("it has thrown " + thrown + " after write returned false. " + CheckedTask.RULE);

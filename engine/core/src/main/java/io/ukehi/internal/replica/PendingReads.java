@@ -124,7 +124,7 @@ final class PendingReads
         this.listener = listener;
         this.limit = limit;
         this.budget = applier.budget();
-        this.slowAnswers = new SlowAnswers(applier.queryReply().capacity());
+        this.slowAnswers = new SlowAnswers(Math.max(QueryFailure.MAX_LENGTH, applier.queryReply().capacity()));
         this.waiting = ring(queueLength);
         this.arrived = ring(queueLength);
     }
@@ -308,6 +308,7 @@ final class PendingReads
     /** Rejects the queries that have waited too long. Returns work done. */
     int doTimeouts(final long nowNs)
     {
+        slowAnswers.doTimeouts(nowNs);
         sweptNs = isQueued ? nowNs : sweptNs;
         isQueued = false;
         if (sweptTo <= waiting.consumerPosition() || nowNs - sweptNs >= SWEEP_INTERVAL_NS)
@@ -469,6 +470,7 @@ final class PendingReads
         {
             listener.onQueryFailed(failure);
             final byte[] reason = QueryFailure.encode(failure.getCause());
+            keepIfSlow(clientId, correlationId, QueryCode.FAILED, new UnsafeBuffer(reason), reason.length, beganNs);
             listener.onQuery(clientId, correlationId, QueryCode.FAILED, 0, new UnsafeBuffer(reason), 0, reason.length);
             return;
         }
@@ -478,7 +480,7 @@ final class PendingReads
         }
         else if (listener.hasRoomForAnswer(clientId, replyLength))
         {
-            keepIfSlow(clientId, correlationId, replyLength, beganNs);
+            keepIfSlow(clientId, correlationId, QueryCode.ANSWERED, applier.queryReply(), replyLength, beganNs);
             listener.onQuery(clientId, correlationId, QueryCode.ANSWERED, applier.appliedIndex(),
                 applier.queryReply(), 0, replyLength);
         }
@@ -488,13 +490,16 @@ final class PendingReads
         }
     }
 
-    private void keepIfSlow(final long clientId, final long correlationId, final int length, final long beganNs)
+    private void keepIfSlow(
+        final long clientId, final long correlationId, final QueryCode code, final DirectBuffer answer,
+        final int length, final long beganNs)
     {
         final long nowNs = budget.nowNs();
         if (nowNs - beganNs >= SlowAnswers.SLOW_NS)
         {
-            final byte[] bytes = DirectBuffers.copyOf(applier.queryReply(), 0, length);
-            slowAnswers.add(new SlowAnswers.Answer(clientId, correlationId, applier.appliedIndex(), bytes, nowNs));
+            final long index = QueryCode.ANSWERED == code ? applier.appliedIndex() : 0;
+            slowAnswers.add(new SlowAnswers.Answer(
+                clientId, correlationId, code, index, DirectBuffers.copyOf(answer, 0, length), nowNs));
         }
     }
 
@@ -507,7 +512,7 @@ final class PendingReads
         {
             kept.sentNs = budget.nowNs();
             listener.onQuery(
-                clientId, correlationId, QueryCode.ANSWERED, kept.index, kept.bytes, 0, kept.bytes.capacity());
+                clientId, correlationId, kept.code, kept.index, kept.bytes, 0, kept.bytes.capacity());
         }
         return null != kept;
     }

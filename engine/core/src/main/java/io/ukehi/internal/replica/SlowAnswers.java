@@ -1,5 +1,6 @@
 package io.ukehi.internal.replica;
 
+import io.ukehi.codecs.client.QueryCode;
 import java.util.ArrayList;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -14,9 +15,12 @@ final class SlowAnswers
     static final long SLOW_NS = 1_000_000_000L;
 
     private static final int MAX_COUNT = 16;
+    /** A long call counts as one second, because no client can ask for an answer meanwhile. */
+    private static final int KEPT_SECONDS = 60;
 
     static final class Answer
     {
+        final QueryCode code;
         final long index;
         final UnsafeBuffer bytes;
         long sentNs;
@@ -24,8 +28,11 @@ final class SlowAnswers
         private final long clientId;
         private final long correlationId;
 
-        Answer(final long clientId, final long correlationId, final long index, final byte[] bytes, final long nowNs)
+        Answer(
+            final long clientId, final long correlationId, final QueryCode code, final long index, final byte[] bytes,
+            final long nowNs)
         {
+            this.code = code;
             this.clientId = clientId;
             this.correlationId = correlationId;
             this.index = index;
@@ -37,6 +44,8 @@ final class SlowAnswers
     private final ArrayList<Answer> answers = new ArrayList<>();
     private final int maxLength;
     private int length;
+    private long tickNs;
+    private int idleSeconds;
 
     /** @param maxLength of all answers together; at least that of the longest one. */
     SlowAnswers(final int maxLength)
@@ -47,6 +56,8 @@ final class SlowAnswers
     void add(final Answer answer)
     {
         answers.addFirst(answer);
+        tickNs = answer.sentNs;
+        idleSeconds = 0;
         length += answer.bytes.capacity();
         while (answers.size() > MAX_COUNT || length > maxLength)
         {
@@ -61,9 +72,24 @@ final class SlowAnswers
         {
             if (answers.get(i).clientId == clientId && answers.get(i).correlationId == correlationId)
             {
+                idleSeconds = 0;
                 return answers.get(i);
             }
         }
         return null;
+    }
+
+    /** Frees the answers when nobody has asked for any for a while. */
+    void doTimeouts(final long nowNs)
+    {
+        if (!answers.isEmpty() && nowNs - tickNs >= SLOW_NS)
+        {
+            tickNs = nowNs;
+            if (++idleSeconds > KEPT_SECONDS)
+            {
+                answers.clear();
+                length = 0;
+            }
+        }
     }
 }
