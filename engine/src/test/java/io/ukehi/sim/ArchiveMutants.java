@@ -2,7 +2,7 @@ package io.ukehi.sim;
 
 import java.util.List;
 
-/** The archive, broken on purpose. {@link Archives} or {@link Histories} must notice. */
+/** The archive, broken on purpose. {@link Archives}, {@link Histories} or {@link Disasters} must notice. */
 final class ArchiveMutants
 {
     private ArchiveMutants()
@@ -44,12 +44,32 @@ final class ArchiveMutants
                 "stepOf(next.ns + stepOf(leapAfter(k)))", "next.ns"),
             ofHistories("a line forgets its parent's later corrections", 126, "internal/archive/TimesOfDay",
                 "branches.put(branchIndex, corrections[segmentOf(branchIndex)]);", ""),
-            ofHistories("ids go on after a restore", 127, "table/DeferredServices",
-                "countNewRestores() * ID_JUMP", "0"),
-            ofHistories("ids jump equally far at each restore", 127, "table/DeferredServices",
-                "countNewRestores() * ID_JUMP", "Math.min(1, countNewRestores()) * ID_JUMP"),
+            ofDisasters("ids go on after a restore", 127, "table/DeferredServices",
+                "Math.max(lastId, floorIn(term))", "lastId"),
+            ofDisasters("ids jump only at the first restore", 127, "table/DeferredServices",
+                "timedTerm - termBefore >= RestoreCount.TIMED_SKIP", "termBefore < 0"),
+            ofDisasters("a procedure goes by the terms that are left", 127, "internal/cli/offline/TermClock",
+                "if (term >= least &&", "if (false &&"),
+            ofDisasters("a member votes again in its old term", 127, "internal/cli/offline/QuorumRecovery",
+                "hardState.store(clock.termAfter(hardState.term(), olderTerm), 0);", ""),
+            ofDisasters("a lost time counts as an outage", 134, "internal/archive/Range",
+                "isLost && !isChosen || ", ""),
+            ofDisasters("the time of another cluster counts as an outage", 134, "internal/archive/Range",
+                " || !choices.isEmpty()", ""),
+            ofDisasters("only the own line is counted", 134, "internal/archive/LeftOut",
+                "lines.stream().map(line -> of(range, line))", "Stream.of(of(range, range.timeline()))"),
+            ofDisasters("an old member revives its history", 124, "internal/archive/NoteKeeper",
+                "if (!link.hasLeader)", "if (false)"),
+            ofDisasters("a snapshot of another log is archived", 114, "internal/archive/Archiver",
+                "file.timeNs() > end.timeNs()", "false"),
             ofHistories("retention goes by cluster time", 117, "internal/archive/Pruning",
                 "times.elapsedNs(snapshot, end)", "end.timeNs() - snapshot.timeNs()"));
+    }
+
+    private static Mutant ofDisasters(
+        final String rule, final int row, final String file, final String from, final String to)
+    {
+        return new Mutant("disasters: " + rule, row, file, from, to).huntedBy("sim.Disasters");
     }
 
     private static Mutant ofHistories(

@@ -254,15 +254,21 @@ final class FinalCheck extends SteppedCluster<FinalCheck.Member>
 
     private GroupRestore fromBackup() throws IOException
     {
-        final Member member = members.get(random.nextInt(members.size()));
-        await(() -> member.replica.snapshotIndex() >= endIndex ||
+        return backUp(this, members.get(random.nextInt(members.size())), endIndex).get();
+    }
+
+    /** Takes a backup that has an entry, and returns what prepares each restore of it. */
+    static Supplier<GroupRestore> backUp(final SteppedCluster<?> cluster, final SteppedMember member, final long index)
+        throws IOException
+    {
+        cluster.await(() -> member.replica.snapshotIndex() >= index ||
             member.replica.snapshotTakenBytes() < 0 && !member.replica.takeSnapshot(), PATIENCE_STEPS,
-            "the final check: a member takes a snapshot for a backup");
+            "a member takes a snapshot for a backup");
         final SnapshotHold hold = member.replica.holdSnapshot();
         try (BackupSource source = new BackupSource(member.files(), hold))
         {
             final byte[] bytes = source.readAllBytes();
-            return GroupRestore.of(hold.manifest(), new Recording.Start(hold.manifest().index(),
+            return () -> GroupRestore.of(hold.manifest(), new Recording.Start(hold.manifest().index(),
                 hold.manifest().clusterTimeNs(), "the backup", () -> new ByteArrayInputStream(bytes), null));
         }
     }
@@ -281,6 +287,7 @@ final class FinalCheck extends SteppedCluster<FinalCheck.Member>
     {
         say("the cluster is restored");
         beginCluster(random.nextLong() >>> 1 | 1);
+        restore.timedBy(termClock());
         final int[] ids = IntStream.rangeClosed(1, random.between(1, 3)).toArray();
         for (final int id : ids)
         {
@@ -396,10 +403,7 @@ final class FinalCheck extends SteppedCluster<FinalCheck.Member>
         void runHelpers()
         {
             super.runHelpers();
-            for (int left = null == archiver ? 0 : 16; left > 0 && archiver.doWork(timeNs()) > 0;)
-            {
-                left--;
-            }
+            runArchiver(null == archiver ? 0 : 16);
         }
     }
 }

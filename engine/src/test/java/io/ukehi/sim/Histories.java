@@ -3,7 +3,6 @@ package io.ukehi.sim;
 import io.ukehi.codecs.entry.CommandEntryDecoder;
 import io.ukehi.internal.archive.ArchivePolicy;
 import io.ukehi.internal.archive.Range;
-import io.ukehi.internal.checks.CheckPolicy;
 import io.ukehi.internal.cli.offline.GroupRestore;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.log.LogConfig;
@@ -13,11 +12,10 @@ import io.ukehi.internal.replica.ReplicaLimits;
 import io.ukehi.internal.replica.SnapshotPolicy;
 import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.statemachine.StateMachine;
-import org.agrona.concurrent.UnsafeBuffer;
-
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * A small simulation of a cluster whose archive gets several histories. The members' clocks step by seconds and by
@@ -194,7 +192,7 @@ final class Histories extends SteppedCluster<Histories.Member>
         final Range range = rules.anyMoment();
         say("cluster " + Long.toHexString(newIdentity) + " is restored to entry " + range.toIndex() + " of " +
             range.timeline().name());
-        final GroupRestore restore = GroupRestore.of(range, newestTerm);
+        final GroupRestore restore = GroupRestore.of(range, newestTerm).timedBy(termClock());
         beginCluster(newIdentity);
         if (!rules.isTest)
         {
@@ -241,11 +239,7 @@ final class Histories extends SteppedCluster<Histories.Member>
         @Override
         RaftConfig raftConfig()
         {
-            final RaftConfig config = raftConfigOf(size);
-            config.heartbeatIntervalNs = 2 * STEP_NS;
-            config.electionTimeoutMinNs = 8 * STEP_NS;
-            config.electionTimeoutMaxNs = 16 * STEP_NS;
-            return config;
+            return pacedBySteps(raftConfigOf(size));
         }
 
         @Override
@@ -257,9 +251,7 @@ final class Histories extends SteppedCluster<Histories.Member>
         @Override
         ReplicaLimits limits()
         {
-            return new ReplicaLimits(64).withApplyLimit(64).withPendingLimit(1024).withSessions(SESSIONS)
-                .withReadQueueLength(1024).withPendingLength(1024 * 1024)
-                .with(CheckPolicy.every(SECOND_NS));
+            return smallLimits(64);
         }
 
         @Override
@@ -288,10 +280,7 @@ final class Histories extends SteppedCluster<Histories.Member>
         void runHelpers()
         {
             super.runHelpers();
-            for (int left = 8; left > 0 && archiver.doWork(timeNs()) > 0;)
-            {
-                left--;
-            }
+            runArchiver(8);
         }
     }
 

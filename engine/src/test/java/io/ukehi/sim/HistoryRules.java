@@ -28,8 +28,8 @@ import java.util.stream.Collectors;
  * <ul>
  *   <li>A restore has the commands up to the operator's time, and no later one. Clocks that are behind from one outage
  *   to the next are not simulated.</li>
- *   <li>A time is refused only if the clocks were wrong then, or two lines differ. After clocks went back during an
- *   outage, a time in a later outage may be refused too.</li>
+ *   <li>A time is refused only if the clocks were wrong then, two lines differ, or a restore has lost it. After
+ *   clocks went back during an outage, a time in a later outage may be refused too.</li>
  *   <li>A replay has each command of its line, and none that was undone.</li>
  *   <li>A rehearsal and a copy write nothing, and production reports no problem.</li>
  *   <li>A unique id is given out once.</li>
@@ -159,7 +159,7 @@ final class HistoryRules implements SimArchive.Witness
             .filter(line -> timeOf(line.lastEntry().getValue()) > timeNs + TOLERANCE_NS).toList();
         try
         {
-            final Range range = Range.find(timelines, moment, moment);
+            final Range range = Range.find(timelines, moment, moment, 1 == identities.size());
             final Collection<Ticket> kept =
                 lines.get(range.timeline().identity()).headMap(range.toIndex(), true).values();
             for (final TreeMap<Long, Ticket> line : meant)
@@ -177,10 +177,22 @@ final class HistoryRules implements SimArchive.Witness
                 doubtful.stream().anyMatch(period -> period[0] <= timeNs && timeNs <= period[1]) ||
                 wentBackNs < timeNs && meant.stream().anyMatch(line -> isAtRest(line, timeNs));
             world.check(isDoubtful && !refusal.getMessage().contains("is not covered") ||
-                refusal.getMessage().contains("several clusters") && haveParted(identities, timeNs),
+                refusal.getMessage().contains("several clusters") && haveParted(identities, timeNs) ||
+                refusal.getMessage().contains("is not known") && isLost(timeNs),
                 "a time is refused only if clocks were wrong then, or two lines differ", refusal.getMessage());
             return null;
         }
+    }
+
+    /** Whether a restore lies between the commands before and after a time, on any line. Ids jump there. */
+    private boolean isLost(final long timeNs)
+    {
+        return lines.values().stream().anyMatch(line ->
+        {
+            final Ticket next = nextAfter(line, timeNs + TOLERANCE_NS);
+            return next.id() - upTo(line, timeNs - TOLERANCE_NS).stream().mapToLong(Ticket::id).max().orElse(0) >
+                line.size();
+        });
     }
 
     /** Whether a time lies in an outage that is long enough to be the correction of the clocks. */

@@ -70,6 +70,8 @@ final class Restores implements ReplicaListener, ClientPresence
 
     private final SimRandom random;
     private final long retentionNs;
+    /** Whether the procedures take timed terms, or are those of an earlier release. */
+    private final boolean isTimed;
     private final List<Copy> copies = new ArrayList<>();
     /** When each key was first sent. */
     private final List<Long> firstSentNs = new ArrayList<>();
@@ -91,6 +93,7 @@ final class Restores implements ReplicaListener, ClientPresence
         random = new SimRandom(seed).split(-1);
         // No key is ever exactly as old as the retention.
         retentionNs = random.between(2, 10) * SECOND_NS + SECOND_NS / 2;
+        isTimed = 0 == seed % 2;
     }
 
     /** @throws Violation if a rule is broken. */
@@ -267,13 +270,14 @@ final class Restores implements ReplicaListener, ClientPresence
             .allocationSliceLength(8192).durability(Durability.EVERY).logId(1), () -> nowNs);
         final boolean isRecovery = isLoss && random.nextBoolean();
         // Release 0.4.0 has agreed on no protocol, and counts the time between two terms towards the retention.
-        final int protocol = isRecovery && random.nextBoolean() ?
-            ClusterVersion.UNKNOWN : ClusterVersion.NEWEST_IN_LOG;
+        final int protocol = isRecovery && random.nextBoolean() && !isTimed ?
+            ClusterVersion.UNKNOWN : ClusterVersion.PRESENT;
         skip(ClusterVersion.UNKNOWN == protocol ? 0 : nowNs - log.lastClusterTimeNs());
         final RaftConfig config = new RaftConfig(1, 1).committedTo(log.lastIndex());
         if (isLoss)
         {
-            hardState.store(hardState.term() + Terms.SKIPPED, 0);
+            final long term = hardState.term() + Terms.skipAfter(hardState.term());
+            hardState.store(Math.max(term, isTimed ? Terms.FIRST_TIMED : 0), 0);
         }
         if (isRecovery)
         {
@@ -311,7 +315,7 @@ final class Restores implements ReplicaListener, ClientPresence
     private void appendAsRecovery(final int protocol)
     {
         tell("as a recovery of the quorum, with protocol " + protocol);
-        final long term = log.lastTerm() + Terms.SKIPPED;
+        final long term = log.lastTerm() + Terms.skipAfter(log.lastTerm());
         final UnsafeBuffer payload =
             new UnsafeBuffer(Configuration.ofVoters(1).withProtocol(protocol).toBytes());
         for (int i = 0; log.append(EntryType.CONFIGURATION, term, FencingToken.of(term, 1), log.lastClusterTimeNs(),

@@ -1,5 +1,6 @@
 package io.ukehi.sim;
 
+import io.ukehi.internal.cli.offline.TermClock;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.raft.Configuration;
 import java.io.IOException;
@@ -227,6 +228,12 @@ abstract class SteppedCluster<M extends SteppedMember>
     long wallNs()
     {
         return timeNs();
+    }
+
+    /** The clock of an operator's procedure. The cluster goes on while that waits. */
+    final TermClock termClock()
+    {
+        return new TermClock(() -> wallNs() / SimSettings.MS, ms -> pass(1), this::say);
     }
 
     final void say(final String text)

@@ -4,6 +4,7 @@ import io.ukehi.internal.archive.ArchiveDirectory;
 import io.ukehi.internal.archive.ArchiveLink;
 import io.ukehi.internal.archive.ArchivePolicy;
 import io.ukehi.internal.archive.Archiver;
+import io.ukehi.internal.checks.CheckPolicy;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.SegmentedLog;
@@ -153,6 +154,30 @@ abstract class SteppedMember implements RunningMember, ReplicaListener, PeerLink
     final RaftConfig raftConfigOf(final int founders)
     {
         return id > founders ? new RaftConfig(id) : new RaftConfig(id, IntStream.rangeClosed(1, founders).toArray());
+    }
+
+    /** Sets timeouts for steps that are as long as a default heartbeat interval. */
+    final RaftConfig pacedBySteps(final RaftConfig settings)
+    {
+        settings.heartbeatIntervalNs = 2 * cluster.stepNs;
+        settings.electionTimeoutMinNs = 8 * cluster.stepNs;
+        settings.electionTimeoutMaxNs = 16 * cluster.stepNs;
+        return settings;
+    }
+
+    /** Short queues, and a check each second. */
+    static ReplicaLimits smallLimits(final int maxReplyLength)
+    {
+        return new ReplicaLimits(maxReplyLength).withApplyLimit(64).withPendingLimit(1024).withSessions(SESSIONS)
+            .withReadQueueLength(1024).withPendingLength(1024 * 1024).with(CheckPolicy.every(1000 * SimSettings.MS));
+    }
+
+    final void runArchiver(final int maxSteps)
+    {
+        for (int left = maxSteps; left > 0 && archiver.doWork(cluster.timeNs()) > 0;)
+        {
+            left--;
+        }
     }
 
     final void start()

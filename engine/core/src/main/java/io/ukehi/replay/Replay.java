@@ -1,7 +1,9 @@
 package io.ukehi.replay;
 
+import io.ukehi.internal.archive.LeftOut;
 import io.ukehi.internal.archive.Moment;
 import io.ukehi.internal.archive.Range;
+import io.ukehi.internal.archive.Timeline;
 import io.ukehi.internal.archive.Timelines;
 import io.ukehi.internal.archive.TimesOfDay;
 import io.ukehi.internal.replica.Replayer;
@@ -34,7 +36,8 @@ import org.agrona.CloseHelper;
  * A replay has these limits:
  * <ul>
  *   <li>The steps show what this build does. Only a later check confirms that the cluster did the same.</li>
- *   <li>A time beyond an end of the archive is refused.</li>
+ *   <li>A time beyond an end of the archive is refused. So is one that a restore has lost, unless you choose the
+ *   {@link #cluster}.</li>
  *   <li>A data directory ends with the last entry that its member knew to be committed, which after a kill may be a
  *   little early. The member cannot start during the replay.</li>
  *   <li>The rows of a bulk command go into a file in {@code java.io.tmpdir}, so they need room there.</li>
@@ -151,7 +154,8 @@ public final class Replay implements AutoCloseable
             throw new IllegalStateException("this replay has run: create another one");
         }
         timelines = new Timelines(path, groupId, identities);
-        range = Range.find(timelines.open(), begin, to);
+        final List<Timeline> lines = timelines.open();
+        range = Range.find(lines, begin, to, timelines.isChosen());
         final long beforeIndex = null == listener && begin == to ? range.toIndex() : range.fromIndex() - 1;
 
         machine = new ObservedMachine(stateMachine, range.timeline().times(), true);
@@ -198,7 +202,8 @@ public final class Replay implements AutoCloseable
 
     /**
      * Says for a person when the last entry was, and which line the replay has followed. It also names damaged
-     * snapshots that the replay has done without, and a later step of the clocks that makes the times doubtful.
+     * snapshots that the replay has done without, and a later step of the clocks that makes the times doubtful. It
+     * reads later entries and other histories, to say how many commands the state leaves out.
      */
     public String source()
     {
@@ -212,7 +217,8 @@ public final class Replay implements AutoCloseable
             ". The line is whole only from entry " + range.recording().firstIndex() + " on") +
             (0 == doubtNs ? "" : ". The members' clocks were set later, so a time of day may be off by " +
             Math.round(doubtNs / 1e9) + " s") +
-            damage.stream().map(what -> ". The replay began earlier, since it " + what).collect(Collectors.joining());
+            damage.stream().map(what -> ". The replay began earlier, since it " + what).collect(Collectors.joining()) +
+            LeftOut.describe(range, timelines.all()).stream().map(text -> "\n  " + text).collect(Collectors.joining());
     }
 
     private Replayer replayer()

@@ -11,6 +11,7 @@ import io.ukehi.internal.aeron.stream.DropReason;
 import io.ukehi.internal.http.HttpEndpoint;
 import io.ukehi.internal.os.Platform;
 import io.ukehi.internal.report.ErrorLog;
+import io.ukehi.internal.settings.TypedText;
 import io.ukehi.internal.thread.NodeThread;
 import io.ukehi.internal.thread.PollFirst;
 import io.ukehi.internal.thread.Sleeper;
@@ -30,7 +31,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.CloseHelper;
-import org.agrona.Strings;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.AgentTerminationException;
 import org.agrona.concurrent.IdleStrategy;
@@ -126,7 +126,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
         this.events = events;
         this.errors = events.errors;
         this.storage = new NodeStorage(context, clock, errors);
-        this.archive = Strings.isEmpty(context.archiveDirectoryName()) ? null : new NodeArchive(context);
+        this.archive = TypedText.isOff(context.archiveDirectoryName()) ? null : new NodeArchive(context);
         this.driver = new NodeDriver(
             context.parts.driverSettings(), context.parts.peersContext().lengthPerPeer(), shared, context.groupId(),
             layout.isWaiting() ? sleeper : null, errors, clock);

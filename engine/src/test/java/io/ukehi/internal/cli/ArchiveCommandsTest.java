@@ -1,5 +1,12 @@
 package io.ukehi.internal.cli;
 
+import static io.ukehi.BusyHost.ignoringDelays;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.ukehi.Await;
 import io.ukehi.LocalMembers;
 import io.ukehi.internal.cli.common.Output;
@@ -10,20 +17,10 @@ import io.ukehi.internal.raft.Terms;
 import io.ukehi.kv.KvCodec;
 import io.ukehi.kv.KvReplyDecoder;
 import io.ukehi.kv.KvStateMachine;
+import io.ukehi.node.ConfigurationException;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.NodeCounters;
 import io.ukehi.node.UkehiGroups;
-import org.agrona.CloseHelper;
-import org.agrona.DirectBuffer;
-import org.agrona.IoUtil;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.json.JSONObject;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,12 +34,16 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-
-import static io.ukehi.BusyHost.ignoringDelays;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+import org.agrona.IoUtil;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.json.JSONObject;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The commands for an archive, with embedded members that write one. */
 @Tag("cluster")
@@ -413,8 +414,43 @@ class ArchiveCommandsTest
         assertEquals(0, restore("again", "--to", Long.toString(index), "--cluster", first), () -> printed);
         launch("again", 1, context -> context);
         put(0, "a", "again");
-        assertTrue(groups.group(0).term() > term + Terms.SKIPPED);
+        assertTrue(groups.group(0).term() > term + Terms.skipAfter(term));
         assertEquals(List.of(), errors);
+    }
+
+    @Test
+    void shouldRefuseTheTimeOfTheCrashAfterARestoreAndSayWhatLatestLeavesOut() throws Exception
+    {
+        launch("first", 1, context -> context);
+        final long placed = put(0, "order", "placed");
+        put(0, "order", "paid");
+        close();
+        final String crash = pause();
+        assertEquals(0, restore("second", "--to", Long.toString(placed)), () -> printed);
+        launch("second", 1, context -> context);
+        put(0, "other", "command");
+        close();
+
+        final String first = identityOf(histories().getFirst());
+        assertEquals(1, run("replay", archive(), "--to", crash));
+        assertTrue(printed.contains("is not known"), printed);
+        assertEquals(1, restore("third", "--to", crash));
+        assertTrue(printed.contains("--cluster " + first + " --to "), printed);
+
+        assertEquals(0, restore("third", "--to", "latest", "--dry-run"), () -> printed);
+        final String options = printed.replaceFirst("(?s).*leaves out 1 command of \\S+: .*? use ([^\n]+).*", "$1");
+        assertEquals(List.of("placed", "paid"), valuesOfReplay(options.split(" ")));
+        assertTrue(printed.contains("leaves out 1 command of "), printed);
+    }
+
+    @Test
+    void shouldTakeOffForNoArchiveAndRefuseOn()
+    {
+        launch("first", 1, context -> context.archiveDirectoryName("Off"));
+        put(0, "a", "1");
+        assertFalse(status().has("archivedIndex"));
+        close();
+        assertThrows(ConfigurationException.class, () -> launch("first", 1, on -> on.archiveDirectoryName("on")));
     }
 
     /** A member that joins learns the identity from whichever configuration it gets first. */

@@ -95,7 +95,8 @@ class ReleasedTimelinesTest extends ReleasedData
         try (UkehiNode node = UkehiNode.launch(new NodeContext().memberId(1).members(members).dataDirectoryName(data)
             .segmentLength(SEGMENT_LENGTH).maxCommandLength(64 * 1024).stateMachine(new Shop())))
         {
-            assertWholeAndFollowedBy(node, id(ORDERS + 1) + ID_JUMP);
+            Await.await(() -> null != node.failure() || node.health().isReady());
+            assertWholeAndFollowedBy(node, IDS + 1_000_000 * node.term() + 1);
         }
     }
 

@@ -107,7 +107,7 @@ class RunStepsTest
 
         void write()
         {
-            append(EntryType.CONFIGURATION, Configuration.ofVoters(1).withProtocol(ClusterVersion.NEWEST_IN_LOG)
+            append(EntryType.CONFIGURATION, Configuration.ofVoters(1).withProtocol(ClusterVersion.PRESENT)
                 .withHeapLimits(10, random.nextInt(4_000, 40_000)).withKeys(new KeyTerms(1 << 20, 1_000_000))
                 .encode(payload, 0));
             final Sessions sessions = member.applier.sessions();

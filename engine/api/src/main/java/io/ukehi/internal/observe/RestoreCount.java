@@ -7,11 +7,17 @@ package io.ukehi.internal.observe;
  * The count is the number of restores and recoveries of the quorum that the term of the present entry shows. A restore
  * from an archive also counts those that it replaces. The count is 0 until all members have agreed to use it, so the
  * entries of earlier releases replay as they did.
+ * <p>
+ * Since 0.7.0 these procedures take a term that follows the time of day. Once all members have agreed on that, such a
+ * term takes the place of the count.
  */
 public final class RestoreCount
 {
+    /** A procedure skips at least so many timed terms. It must never change. */
+    public static final long TIMED_SKIP = 8;
+
     /** An array, so that setting allocates nothing, and a thread keeps no class of Ukehi. */
-    private static final ThreadLocal<long[]> OF_THREAD = ThreadLocal.withInitial(() -> new long[1]);
+    private static final ThreadLocal<long[]> OF_THREAD = ThreadLocal.withInitial(() -> new long[2]);
 
     private RestoreCount()
     {
@@ -23,8 +29,16 @@ public final class RestoreCount
         return OF_THREAD.get()[0];
     }
 
-    public static void set(final long count)
+    /** The timed term of that callback's entry; 0 if the count applies. */
+    public static long timedTerm()
     {
-        OF_THREAD.get()[0] = count;
+        return OF_THREAD.get()[1];
+    }
+
+    public static void set(final long count, final long timedTerm)
+    {
+        final long[] values = OF_THREAD.get();
+        values[0] = count;
+        values[1] = timedTerm;
     }
 }

@@ -184,7 +184,8 @@ public final class SettingList implements Iterable<Setting<?>>
     {
         return add(new Setting<>(property, null, "a plain path, without variables or a comment. Mount a store or a " +
             "share, and name the mount, such as /mnt/archive", TypedText::directory,
-            text -> "'" + Objects.toString(text, "") + "'", text -> null == text || !TypedText.isAddress(text)));
+            text -> "'" + Objects.toString(text, "") + "'",
+            text -> null == text || !TypedText.isAddress(text) && !TypedText.isOn(text)));
     }
 
     private Setting<String> text(

@@ -55,6 +55,18 @@ public final class TypedText
         return SettingsFile.asPath(name);
     }
 
+    /** Whether the text for an optional directory means none. YAML turns "off" and "no" into "false". */
+    public static boolean isOff(final String text)
+    {
+        return null == text || text.strip().matches("(?i)|off|false|no|none|null|disabled|0");
+    }
+
+    /** Whether a person has taken the setting of a directory for a switch, and has turned it on. */
+    static boolean isOn(final String text)
+    {
+        return text.strip().matches("(?i)on|true|yes|enabled|1");
+    }
+
     /** Whether a text names a place on another machine, which a file system would take for a relative path. */
     static boolean isAddress(final String text)
     {

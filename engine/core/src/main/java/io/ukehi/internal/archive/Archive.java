@@ -105,6 +105,18 @@ public record Archive(Path path, SortedMap<Integer, List<History>> groups, int g
         return HistoryTree.timelines(groups.get(groupId));
     }
 
+    /** Whether the path is the directory of a single history. */
+    public boolean isOneHistory()
+    {
+        return groups.firstEntry().getValue().getFirst().name().isEmpty();
+    }
+
+    /** The lines of a group, also those that the person has not chosen. */
+    public List<Timeline> allTimelines(final int groupId) throws IOException
+    {
+        return HistoryTree.timelinesBeside(groups.get(groupId).getFirst());
+    }
+
     /**
      * The newest term in a history and in those beside it. After a restore that went to the wrong moment, one of those
      * is of the restored cluster, whose fencing tokens the next one must exceed too.

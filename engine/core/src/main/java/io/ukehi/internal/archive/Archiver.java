@@ -352,7 +352,7 @@ public final class Archiver implements AutoCloseable
         SegmentHeader.put(new Crc32c(), header, member.groupId, member.clusterId, before, draftLength);
         draft.write(0, header.byteBuffer().clear());
         final ArchiveFile file = ArchiveFile.of(before.index() + 1, log.tail);
-        notes.beforeEntries(end, clocks.found);
+        notes.beforeEntries(end, file.last(), clocks.found);
         draft.publish(history.nameOf(file));
         logLength += draftLength;
         moveTo(file, nowNs);
@@ -427,6 +427,11 @@ public final class Archiver implements AutoCloseable
         if (file.last() > end.last() && !isBaseDue)
         {
             return 0;
+        }
+        if (file.last() <= end.last() && file.timeNs() > end.timeNs())
+        {
+            // Cluster time never falls along a log. The duty cycle notices this only after its replay.
+            throw otherLog();
         }
         if (file.last() > end.last())
         {

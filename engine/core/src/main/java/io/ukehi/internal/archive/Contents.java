@@ -117,7 +117,7 @@ public record Contents(History history, List<ArchiveFile> snapshots, List<Run> r
             }
             catch (final StorageException ignore)
             {
-                // An earlier file will do, because a restore skips far more terms than a history has.
+                // An earlier file will do, because a restore also goes by the clock.
             }
         }
 

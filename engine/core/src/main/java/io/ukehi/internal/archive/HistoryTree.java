@@ -17,10 +17,9 @@ import java.util.Set;
  * A new history also notes how far the others had got. One that has got no further since, and has given no sign
  * of life, is <b>given up</b>. That needs no clock, and tells a restore from a test that has run beside production.
  * <p>
- * If the old cluster, or a member with entries that the archive lacked, has still run beside the restored one, each
- * moment after the branch needs {@code --cluster}, and an {@code ArchiveReader} needs the directory of one history. An
- * operator ends that by moving the directory of the unwanted history away. A history that names no parent is a line of
- * its own.
+ * If the old cluster has had a leader beside the restored one, each moment after the branch needs {@code --cluster},
+ * and an {@code ArchiveReader} needs the directory of one history. An operator ends that by moving the directory of the
+ * unwanted history away. A history that names no parent is a line of its own.
  */
 public final class HistoryTree
 {
@@ -49,6 +48,22 @@ public final class HistoryTree
             .filter(other -> other.getValue().comesAfter(history.identity(), lastIndex))
             .map(other -> other.getKey().identity()).filter(identity -> !own.hasOutlived(identity))
             .map(Notes::nameOfOutlived).toList();
+    }
+
+    /** The histories that take another for given up, as long as it ends with an entry. */
+    static List<History> successorsOf(final History history, final long lastIndex) throws IOException
+    {
+        return neighboursOf(history).entrySet().stream()
+            .filter(other -> other.getValue().comesAfter(history.identity(), lastIndex)).map(Map.Entry::getKey)
+            .toList();
+    }
+
+    /** The lines of a history and of those beside it that this user can read. */
+    public static List<Timeline> timelinesBeside(final History history) throws IOException
+    {
+        final List<History> all = new ArrayList<>(neighboursOf(history).keySet());
+        all.addFirst(history);
+        return timelines(all);
     }
 
     /** What belongs to somebody else is left out, because it must not keep this cluster from archiving. */

@@ -3,17 +3,20 @@ package io.ukehi.internal.archive;
 import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.log.LogCursor;
 import io.ukehi.internal.segment.EntryFrame;
+import io.ukehi.log.StorageException;
 
 /** The entries of one history up to the first state of the next, and then those of the next. */
 final class JoinedEntries implements Entries
 {
     private final Entries earlier;
     private final Entries later;
+    private final Recording.Start junction;
     /** The entries of the earlier history that are still to be read. */
     private long left;
 
     JoinedEntries(final Recording.Start start, final Recording.Start junction)
     {
+        this.junction = junction;
         earlier = start.entries().get();
         later = junction.entries().get();
         left = junction.index() - start.index();
@@ -27,13 +30,19 @@ final class JoinedEntries implements Entries
             return later.next(run);
         }
         Invariant.check(earlier.next(run), "a recording has its entries", left);
-        if (run.count() > left)
+        if (run.count() >= left)
         {
-            int end = run.offset();
-            for (int i = 0; i < left; i++)
+            int last = run.offset();
+            for (int i = 1; i < left; i++)
             {
-                end += EntryFrame.alignedLength(run.buffer(), end);
+                last += EntryFrame.alignedLength(run.buffer(), last);
             }
+            if (EntryFrame.clusterTimeNs(run.buffer(), last) != junction.timeNs())
+            {
+                throw new StorageException(junction.name() + " does not continue the earlier history, whose cluster " +
+                    "has lost entries and replaced them. Begin after entry " + junction.index());
+            }
+            final int end = last + EntryFrame.alignedLength(run.buffer(), last);
             run.wrap(run.buffer(), run.offset(), end - run.offset(), (int)left);
         }
         left -= run.count();

@@ -3,6 +3,7 @@ package io.ukehi.internal.archive;
 import io.ukehi.internal.log.ParentFile;
 import io.ukehi.internal.raft.ClockRecord;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -97,10 +98,30 @@ final class NoteKeeper
     }
 
     /** Leaves the notes for the file of entries that follows {@code end}, and has these records of the clocks. */
-    void beforeEntries(final ArchiveFile end, final List<ClockRecord> clocks) throws IOException
+    void beforeEntries(final ArchiveFile end, final long lastIndex, final List<ClockRecord> clocks) throws IOException
     {
+        if (!link.hasLeader)
+        {
+            stayGivenUp(end, lastIndex);
+        }
         publish(clocks.stream().map(Notes::nameOf).toList());
         publish(ArchiveFile.ORIGIN.equals(end) ? List.of(Notes.nameOfBegin(0)) : List.of());
+    }
+
+    /** An old member that returns after a restore may add its last entries. That does not revive its cluster. */
+    private void stayGivenUp(final ArchiveFile end, final long lastIndex) throws IOException
+    {
+        for (final History successor : HistoryTree.successorsOf(history, end.last()))
+        {
+            try
+            {
+                publish(successor, Notes.nameOfAfter(identity, lastIndex));
+            }
+            catch (final AccessDeniedException ignore)
+            {
+                // The entries matter more. Without the note, a restore asks which history is meant.
+            }
+        }
     }
 
     /** Leaves the notes for a snapshot that lies beyond {@code end}. */
@@ -131,10 +152,15 @@ final class NoteKeeper
     {
         for (final String note : notes)
         {
-            try (ArchiveDirectory.Draft empty = history.directory().draft(draftName("note")))
-            {
-                empty.publish(history.nameOf(note));
-            }
+            publish(history, note);
+        }
+    }
+
+    private void publish(final History target, final String note) throws IOException
+    {
+        try (ArchiveDirectory.Draft empty = history.directory().draft(draftName("note")))
+        {
+            empty.publish(target.nameOf(note));
         }
     }
 

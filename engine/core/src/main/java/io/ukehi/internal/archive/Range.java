@@ -9,25 +9,39 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The entries that a person means, on one line and in one of its recordings.
  *
  * @param toTimeNs the time of day that was asked for as the end; 0 if it was an index.
+ * @param isAtLoss whether the chosen line has lost the entries of that time.
  */
-public record Range(Timeline timeline, Recording recording, long fromIndex, long toIndex, long toTimeNs)
+public record Range(
+    Timeline timeline, Recording recording, long fromIndex, long toIndex, long toTimeNs, boolean isAtLoss)
 {
+    /** As below, for a person who has chosen no line. */
+    public static Range find(final List<Timeline> timelines, final Moment from, final Moment to)
+    {
+        return find(timelines, from, to, false);
+    }
+
     /**
      * Finds the entries from one moment to another, both included. Lines that agree up to the last of them count as
      * one, and {@code latest} does not mean a line that was given up.
      * <p>
      * If both moments are the same object, the person wants a state, which shows no times. That is refused if wrong
      * clocks allow several entries. A range goes by the times that are printed with its entries.
+     * <p>
+     * A time means what clients would have read then, or before the outage in which it lies. No line knows that
+     * between its last entry before a restore or a recovery and its first entry afterwards. Even the earlier history
+     * may lack its last commands, so such a time is refused unless the person has chosen the line.
      *
-     * @param from null for the beginning.
+     * @param from     null for the beginning.
+     * @param isChosen whether the person has named the history.
      * @throws IllegalArgumentException with the spans, unless exactly one range of all timelines fits.
      */
-    public static Range find(final List<Timeline> timelines, final Moment from, final Moment to)
+    public static Range find(final List<Timeline> timelines, final Moment from, final Moment to, final boolean isChosen)
     {
         final String asked = from == to ? to.toString() :
             "the range from " + (null == from ? "the beginning" : from) + " to " + to;
@@ -55,7 +69,37 @@ public record Range(Timeline timeline, Recording recording, long fromIndex, long
             throw refusal(asked + " lies in the histories of several clusters: choose one by its identity with " +
                 "--cluster, or with Replay.cluster in a program", timelines);
         }
-        return range;
+        return to.isTime() ? range.checkedAt(to, timelines, isChosen) : range;
+    }
+
+    private Range checkedAt(final Moment time, final List<Timeline> timelines, final boolean isChosen)
+    {
+        final LastEntry last = LastEntry.of(recording, toIndex);
+        final long sinceNs = timeline.times().shownNs(toIndex, last.timeNs());
+        final boolean isLost = last.isBeforeLoss() && sinceNs != toTimeNs;
+        final Stream<String> others = timelines.stream().flatMap(line -> endsSince(sinceNs, line)
+            .map(end -> "\n  " + line.optionsFor(end.lastIndex(), true) + " for the state of " +
+            time.inOwnZone(line.lastTime(end))));
+        final String choices = others.collect(Collectors.joining());
+        if (isLost && !isChosen || !choices.isEmpty())
+        {
+            throw refusal("the state at " + time + " is not known, because " + (isLost ?
+                "a restore or a recovery has dropped what followed entry " :
+                "another cluster has run after entry ") + toIndex + ". Choose a state:\n  " +
+                timeline.optionsFor(toIndex, timelines.size() > 1) + " for the state of " +
+                time.inOwnZone(timeline.times().at(toIndex, last.timeNs())) + choices, timelines);
+        }
+        return new Range(timeline, recording, fromIndex, toIndex, toTimeNs, isLost);
+    }
+
+    /** The recordings of another line that end with entries of its own, between a time and the one asked for. */
+    private Stream<Recording> endsSince(final long sinceNs, final Timeline line)
+    {
+        return line.recordings().stream().filter(other ->
+        {
+            final long endNs = line.times().shownNs(other.lastIndex(), other.lastTimeNs());
+            return other.lastIndex() > timeline.sharedIndex(line) && sinceNs < endNs && endNs <= toTimeNs;
+        });
     }
 
     /** Whether a moment lies in any recording of a line. This reads no file. */
@@ -114,7 +158,7 @@ public record Range(Timeline timeline, Recording recording, long fromIndex, long
             final long toIndex = lastOf.applyAsLong(ends.getFirst());
             final long toTimeNs = to.isTime() ? timesOf(to, line)[0] : 0;
             final long fromIndex = from == to ? toIndex : firstOf(from, begins.getFirst(), recording);
-            ranges.add(new Range(line, recording, fromIndex, toIndex, toTimeNs));
+            ranges.add(new Range(line, recording, fromIndex, toIndex, toTimeNs, false));
             if (from == to)
             {
                 ends.forEach(place -> readings.putIfAbsent(lastOf.applyAsLong(place), place.reading()));

@@ -2,6 +2,7 @@ package io.ukehi.internal.archive;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -97,6 +98,18 @@ public record Timeline(
     {
         return "entries " + recording.firstIndex() + " to " + recording.lastIndex() + ", " + firstTime(recording) +
             " to " + lastTime(recording);
+    }
+
+    /** The options with which a command reaches the last state of this line; empty if it has none. */
+    Optional<String> optionsForEnd(final boolean isOneOfSeveral)
+    {
+        return recordings.isEmpty() ? Optional.empty() :
+            Optional.of(optionsFor(recordings.getLast().lastIndex(), isOneOfSeveral));
+    }
+
+    String optionsFor(final long index, final boolean isOneOfSeveral)
+    {
+        return (isOneOfSeveral && 0 != identity() ? "--cluster " + Notes.hex(identity()) + " " : "") + "--to " + index;
     }
 
     /** The name, and the histories before the newest. */

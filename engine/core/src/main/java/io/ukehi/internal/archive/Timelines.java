@@ -38,6 +38,8 @@ public final class Timelines implements AutoCloseable
     private final int groupId;
     private final List<String> identities;
     private LockedFile lock;
+    private List<Timeline> all;
+    private boolean isChosen;
 
     /** @param identities of the wanted clusters, if the path is an archive; empty for all. */
     public Timelines(final Path path, final int groupId, final List<String> identities)
@@ -49,6 +51,25 @@ public final class Timelines implements AutoCloseable
 
     /** One for each cluster. No member can start on a data directory from now until {@link #close()}. */
     public List<Timeline> open()
+    {
+        final List<Timeline> wanted = read();
+        all = null == all ? wanted : all;
+        return wanted;
+    }
+
+    /** After {@link #open()}: the lines of the group, also those that are not wanted. */
+    public List<Timeline> all()
+    {
+        return all;
+    }
+
+    /** After {@link #open()}: whether the person has named a history. */
+    public boolean isChosen()
+    {
+        return isChosen;
+    }
+
+    private List<Timeline> read()
     {
         try
         {
@@ -65,8 +86,10 @@ public final class Timelines implements AutoCloseable
             }
             final Archive archive = Archive.find(path, identities);
 
-            return archive.timelines(choose(archive.groups().keySet().stream()
-                .collect(Collectors.toMap(id -> id, id -> id))));
+            final int id = choose(archive.groups().keySet().stream().collect(Collectors.toMap(any -> any, any -> any)));
+            isChosen = !identities.isEmpty() || archive.isOneHistory();
+            all = identities.isEmpty() ? null : archive.allTimelines(id);
+            return archive.timelines(id);
         }
         catch (final IOException ex)
         {

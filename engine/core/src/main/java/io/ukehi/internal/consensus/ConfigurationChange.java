@@ -4,6 +4,7 @@ import io.ukehi.internal.assertion.CoverageMark;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.Refusal;
+import io.ukehi.internal.raft.Terms;
 import java.util.Arrays;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -85,13 +86,15 @@ final class ConfigurationChange
 
     /**
      * Whether the leader is about to raise the state machine version. Commands wait for that entry. Otherwise the first
-     * ones after a restart of all members would run under a version that no program needs any more.
+     * ones after a restart of all members would run under a version that no program needs any more. After a
+     * recovery of the quorum they also wait for a higher protocol, under which they get new unique ids.
      */
     boolean isRaiseDue()
     {
         final Configuration current = state.membership.current();
-        return isNews && state.config.rulesVersion > current.rulesVersion() &&
-            state.clusterLimits.rulesVersion(current, state.nowNs()) > current.rulesVersion();
+        return isNews && (state.config.rulesVersion > current.rulesVersion() &&
+            state.clusterLimits.rulesVersion(current, state.nowNs()) > current.rulesVersion() ||
+            Terms.isTimed(state.term()) && current != state.clusterVersion.withAgreedProtocol(current));
     }
 
     /** Appends a configuration, which is in force at once. Returns its index, or a {@link Refusal}. */

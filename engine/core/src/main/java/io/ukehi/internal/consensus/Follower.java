@@ -149,6 +149,12 @@ final class Follower
             state.events.onRefused(message.peerId, "append with damaged entries");
             return;
         }
+        if (isOfRecovery(prevIndex))
+        {
+            // Index and term do not prove that the leader has this entry, so it must send the entry itself.
+            refuse(message.peerId, message.sequence, prevIndex, RaftLog.UNKNOWN_TERM);
+            return;
+        }
         final long termHere = state.log.termAt(prevIndex);
         // Committed entries that were purged can no longer be compared.
         final boolean isKnownSame = prevIndex <= state.commitIndex() && RaftLog.UNKNOWN_TERM == termHere;
@@ -192,8 +198,8 @@ final class Follower
      * Section 5.3, rules 3 and 4 of AppendEntries: removes the first different entry and all after it, and appends new
      * ones.
      *
-     * @return the last entry of the message that is in the log now; {@link #verifiedIndex} if the entry of a
-     * recovery was given up; -1 if the message breaks a rule, or the log is forked.
+     * @return the last entry of the message that is in the log now; -1 if the message breaks a rule, or the
+     * log is forked.
      */
     private long append(final long prevIndex)
     {
@@ -207,6 +213,10 @@ final class Follower
             }
             final long termHere = state.log.termAt(index + 1);
             final boolean isPurged = RaftLog.UNKNOWN_TERM == termHere && index + 1 <= state.commitIndex();
+            if (isOfRecovery(index + 1) && entries.frameCrc() != state.log.frameCrcAt(index + 1))
+            {
+                return appendFrom(index + 1);
+            }
             if (termHere == entries.term() || isPurged)
             {
                 CoverageMark.ENTRY_KNOWN.hit();
@@ -228,15 +238,9 @@ final class Follower
         return 0 == crc || crc == state.log.frameCrcAt(index) || isDamaged(index) ? index : fork(index);
     }
 
-    /** If the content of an index and term differs, there were two leaders in one term, or no leader wrote it. */
+    /** If the content of an index and term differs, there were two leaders in one term. */
     private long fork(final long index)
     {
-        if (isOfRecovery(index))
-        {
-            state.truncateFrom(index);
-            // The entry before may be the one that differs, so the follower compares it when the leader sends again.
-            return verifiedIndex;
-        }
         onFork(index);
         return -1;
     }
@@ -244,12 +248,13 @@ final class Follower
     /**
      * Whether an entry is the one that an operator's recovery of the quorum has appended here, and no leader has
      * confirmed. If the recovery was repeated with fewer voters, the leader may still have the first one's entry, with
-     * the same index and term.
+     * the same index and term. After many elections, so may an ordinary entry.
      */
     private boolean isOfRecovery(final long index)
     {
         return index == state.log.lastIndex() && index > Math.max(state.commitIndex(), verifiedIndex) &&
-            state.log.termAt(index) - state.log.termAt(index - 1) == Terms.SKIPPED;
+            Terms.isOfRecovery(
+                state.log.termAt(index - 1), state.log.termAt(index), index == state.membership.index());
     }
 
     private boolean isDamaged(final long index)

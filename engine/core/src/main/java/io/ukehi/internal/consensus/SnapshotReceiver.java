@@ -136,7 +136,7 @@ final class SnapshotReceiver
             // The snapshot may come from an earlier leader, but its content is committed.
             return 0;
         }
-        final boolean isInLog = state.log.termAt(snapshot.index()) == snapshot.term();
+        final boolean isInLog = snapshot.isIn(state.log);
         if (!state.snapshotSink.install())
         {
             return 0;
@@ -161,7 +161,7 @@ final class SnapshotReceiver
         {
             return isStatusDue ? tell(SnapshotStatus.INSTALLED, 0, 0, true) : 0;
         }
-        if (state.log.termAt(offered.index()) == offered.term())
+        if (offered.isIn(state.log))
         {
             // The same entry, so the same log up to it (section 5.3), and it is committed.
             CoverageMark.SNAPSHOT_NOT_NEEDED.hit();

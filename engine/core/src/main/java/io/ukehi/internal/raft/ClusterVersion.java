@@ -16,19 +16,18 @@ public final class ClusterVersion
     /** Peer protocol of this release. */
     public static final int PRESENT = 7;
 
-    /** The highest protocol that a log names. Protocol 7 changes only messages, so 0.6.0 can still read the log. */
-    public static final int NEWEST_IN_LOG = 6;
-
     /** Instead of a protocol: the peer has not introduced itself, or the log names none. */
     public static final int UNKNOWN = 0;
 
     /** Instead of a member's id. */
     public static final int NOBODY = 0;
 
+    /** Release 0.7.0: unique ids and request keys recognize a restore by its timed term. */
+    public static final int WITH_TIMED_TERMS = 7;
     /** Release 0.7.0: appends may have short frames. */
     private static final int WITH_SHORT_FRAMES = 7;
     /** Release 0.6.0: unique ids jump at a restore. */
-    public static final int WITH_ID_JUMPS = 6;
+    private static final int WITH_ID_JUMPS = 6;
     /** Release 0.5.0: checks in the log, the operator's hold, and the agreed protocol itself. */
     static final int WITH_CHECKS = 5;
     /** Release 0.4.0: request keys, named senders, and limits of timers and replies. */
@@ -105,6 +104,12 @@ public final class ClusterVersion
     public static boolean hasIdJumps(final Configuration agreed)
     {
         return agreed.protocol() >= WITH_ID_JUMPS;
+    }
+
+    /** Whether unique ids follow timed {@link Terms}, and a short skip of such terms counts as a loss of entries. */
+    public static boolean hasTimedTerms(final Configuration agreed)
+    {
+        return agreed.protocol() >= WITH_TIMED_TERMS;
     }
 
     /** Whether the log may have request keys and named senders. */
@@ -188,7 +193,7 @@ public final class ClusterVersion
     /** The configuration with the protocol that a leader writes. It never falls. */
     public Configuration withAgreedProtocol(final Configuration current)
     {
-        final int protocol = Math.min(NEWEST_IN_LOG, lowestProtocol());
+        final int protocol = lowestProtocol();
         return current.protocol() < protocol && NOBODY == awaitedMember() ? current.withProtocol(protocol) : current;
     }
 

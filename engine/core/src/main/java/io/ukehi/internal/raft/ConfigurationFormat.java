@@ -221,7 +221,7 @@ final class ConfigurationFormat
                 (Configuration.NO_TIMER_LIMIT != timerLimit || Configuration.NO_REPLY_LIMIT != replyLimit);
             // After a later protocol, the log may have entries that this release would misread.
             default -> (keys.areSet() || KeyTerms.NONE.equals(keys)) && (0 == hold || 1 == hold) &&
-                protocol >= ClusterVersion.WITH_CHECKS && protocol <= ClusterVersion.NEWEST_IN_LOG;
+                protocol >= ClusterVersion.WITH_CHECKS && protocol <= ClusterVersion.PRESENT;
         };
         final Versions versions = new Versions(protocol, rules, 1 == hold);
         return isOfVersion && rules >= 0 && stateLimit >= 0 && timerLimit > 0 && replyLimit > 0 ?

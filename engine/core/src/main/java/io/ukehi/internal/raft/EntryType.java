@@ -87,4 +87,11 @@ public final class EntryType
     {
         return CHECK == type || CHECK_RESULT == type || FAILURE == type;
     }
+
+    /** Whether entries of a type have a command for the state machine. */
+    public static boolean isCommand(final int type)
+    {
+        return COMMAND == type || BARE_COMMAND == type || SESSION_COMMAND == type || KEYED_COMMAND == type ||
+            NUMBERED_COMMAND == type || NEXT_NUMBER_COMMAND == type;
+    }
 }

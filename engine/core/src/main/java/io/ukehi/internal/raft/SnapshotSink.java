@@ -45,6 +45,12 @@ public interface SnapshotSink
 
         /** Whether both are the same snapshot, bit for bit. */
         boolean isSame(Offer other);
+
+        /** Whether a log has the last entry of this snapshot. */
+        default boolean isIn(final RaftLog log)
+        {
+            return log.termAt(index()) == term();
+        }
     }
 
     /**

@@ -1,15 +1,56 @@
 package io.ukehi.internal.raft;
 
-/** What the number of a term says about a cluster's history. */
+import io.ukehi.internal.observe.RestoreCount;
+
+/**
+ * What the number of a term says about a cluster's history.
+ * <p>
+ * A restore or a recovery of the quorum cannot know the terms that it has lost, nor those of other attempts. So it
+ * takes a <b>timed</b> term: the seconds since 2020. A cluster has far less than one election a second, so that term is
+ * above all earlier ones. Such a procedure also <b>skips</b> terms, by which the log shows where entries may be lost.
+ * Many failed elections in a row look the same. That is harmless, because it only makes the readers of the log
+ * cautious.
+ */
 public final class Terms
 {
-    /**
-     * Terms that a restore and a recovery of the quorum leave out. The entry that a recovery appends follows the entry
-     * before it by exactly so many terms, which no election does.
-     */
+    /** The least skip after a term that is not timed. Releases up to 0.6.0 always skip exactly so many terms. */
     public static final long SKIPPED = 1 << 20;
+
+    /** A second in 2024. Earlier releases would need 128 restores in a row to get here. */
+    public static final long FIRST_TIMED = 1 << 27;
+
+    private static final long SECONDS_BEFORE_2020 = 1_577_836_800L;
 
     private Terms()
     {
+    }
+
+    /** The term for a time of day, in milliseconds since 1970. */
+    public static long at(final long epochMs)
+    {
+        return epochMs / 1000 - SECONDS_BEFORE_2020;
+    }
+
+    public static boolean isTimed(final long term)
+    {
+        return term >= FIRST_TIMED;
+    }
+
+    /** The least number of terms that a procedure skips. After a timed term, a long skip would overtake the clock. */
+    public static long skipAfter(final long term)
+    {
+        return isTimed(term) ? RestoreCount.TIMED_SKIP : SKIPPED;
+    }
+
+    /** Whether entries may have been lost between two entries of a log that have these terms. */
+    public static boolean isSkip(final long termBefore, final long term)
+    {
+        return term - termBefore >= skipAfter(termBefore);
+    }
+
+    /** Whether a recovery of the quorum has appended an entry. A leader begins its term with another type of entry. */
+    public static boolean isOfRecovery(final long termBefore, final long term, final boolean isConfiguration)
+    {
+        return isConfiguration && 0 != termBefore && isSkip(termBefore, term);
     }
 }

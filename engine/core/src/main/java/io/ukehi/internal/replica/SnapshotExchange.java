@@ -59,6 +59,12 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
         {
             return manifest.isSame(((ManifestOffer)other).manifest);
         }
+
+        @Override
+        public boolean isIn(final RaftLog log)
+        {
+            return SnapshotStart.isIn(manifest, log);
+        }
     }
 
     /** A snapshot that is being read for one peer. */
@@ -295,7 +301,7 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
         {
             return false;
         }
-        if (log.termAt(manifest.index()) != manifest.term())
+        if (!current.isIn(log))
         {
             // A reset deletes on the duty cycle, with an fsync for each segment. So the flusher takes what is applied.
             log.purgeTo(snapshots.appliedIndex() + 1);

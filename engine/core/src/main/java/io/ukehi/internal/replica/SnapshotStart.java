@@ -1,6 +1,7 @@
 package io.ukehi.internal.replica;
 
 import io.ukehi.internal.raft.RaftLog;
+import io.ukehi.internal.raft.Terms;
 import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.internal.snapshot.SnapshotStore;
 
@@ -26,11 +27,21 @@ public final class SnapshotStart
         {
             throw new MissingEntriesException(gapOf(store, log));
         }
-        if (index > 0 && (log.lastIndex() < index || log.termAt(index) != newest.term()))
+        if (index > 0 && !isIn(newest, log))
         {
             resetTo(newest, log);
         }
         return index;
+    }
+
+    /** Whether a log has a snapshot's last entry. Index and term prove that, but not for the entry of a recovery. */
+    static boolean isIn(final SnapshotManifest snapshot, final RaftLog log)
+    {
+        final long index = snapshot.index();
+        final boolean mayBeOfRecovery = index == log.lastIndex() && index >= log.firstIndex() &&
+            Terms.isSkip(log.termAt(index - 1), log.lastTerm());
+        return log.termAt(index) == snapshot.term() &&
+            (!mayBeOfRecovery || log.frameCrcAt(index) == snapshot.frameCrc());
     }
 
     /** Replaces the whole log by a snapshot. */

@@ -4,6 +4,7 @@ import io.ukehi.internal.raft.ClusterVersion;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.EntryType;
+import io.ukehi.internal.raft.Terms;
 import io.ukehi.statemachine.Callback;
 import io.ukehi.statemachine.UnknownRulesException;
 
@@ -103,6 +104,28 @@ public final class AppliedLimits
         }
     }
 
+    /** Called after the first entry of a term. Logs of earlier releases must replay by their own rule. */
+    void afterNewTerm(final long termStep, final EntryCursor entry)
+    {
+        final long before = entry.term() - termStep;
+        if (ClusterVersion.hasTimedTerms(state.agreed))
+        {
+            final boolean isOfRecovery =
+                Terms.isOfRecovery(before, entry.term(), EntryType.CONFIGURATION == entry.type());
+            keys.onNewTerm(Terms.isSkip(before, entry.term()), isOfRecovery, entry.clusterTimeNs());
+            if (isOfRecovery)
+            {
+                // No leader has this term, and another recovery may have it too. So it must yield no id and no token.
+                return;
+            }
+        }
+        else
+        {
+            keys.onNewTerm(termStep >= Terms.SKIPPED, Terms.SKIPPED == termStep, entry.clusterTimeNs());
+        }
+        state.applyNewTerm();
+    }
+
     private void checkNotRemoved(final int version, final long index)
     {
         if (version < lowestRulesVersion)
@@ -116,6 +139,7 @@ public final class AppliedLimits
     {
         state.agreed = agreed;
         state.services.isCountingRestores = ClusterVersion.hasIdJumps(agreed);
+        state.services.hasTimedTerms = ClusterVersion.hasTimedTerms(agreed);
         timers.limit(agreed.timerLimit());
         replies.agree(agreed.replyLimit());
         keys.agree(agreed.keys());

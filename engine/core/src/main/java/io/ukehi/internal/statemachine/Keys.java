@@ -23,8 +23,7 @@ import java.util.concurrent.TimeUnit;
  * from a long outage. After an outage, clients repeat their requests.
  * <p>
  * <b>Absence.</b> A key that is not in the table was never applied, unless it was first sent before the newest key that
- * was forgotten, or before a restore or a recovery with new voters. Both of these skip many terms. The plain form of
- * {@code recover-quorum} leaves no trace in the log, so this class cannot know what it has lost.
+ * was forgotten, or before a restore or a recovery of the quorum. Both of these skip {@link Terms}.
  * <p>
  * Duty-cycle thread.
  * <p>
@@ -128,12 +127,12 @@ public final class Keys
     }
 
     /** The first entry of a term is applied. */
-    void onNewTerm(final long termsSkipped, final long nowNs)
+    void onNewTerm(final boolean isAfterSkip, final boolean isOfRecovery, final long nowNs)
     {
-        if (terms.areSet() && (termsSkipped >= Terms.SKIPPED || LOST_UNTIL_NEXT_TERM == lostNs))
+        if (terms.areSet() && (isAfterSkip || LOST_UNTIL_NEXT_TERM == lostNs))
         {
             // The entry that a recovery appends has the time of the entry before it.
-            lostNs = Terms.SKIPPED == termsSkipped ? LOST_UNTIL_NEXT_TERM : nowNs;
+            lostNs = isOfRecovery ? LOST_UNTIL_NEXT_TERM : nowNs;
         }
     }
 

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.fencing.FencingToken;
 import io.ukehi.internal.raft.AckKind;
+import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.ForkedLogException;
 import io.ukehi.internal.raft.InMemoryCluster;
@@ -140,9 +141,10 @@ class ForkTest
     void shouldTakeTheLeadersEntryWhenItsOwnIsThatOfARepeatedRecovery()
     {
         final long term = 1 + (1 << 20);
-        solo.holding(1, term).start(new InMemoryCluster());
+        solo.holding(1);
+        recoverTo(term).start(new InMemoryCluster());
         hearLeaderWithAnotherSecondEntry(term, 3);
-        assertEquals(List.of(1L), solo.terms());
+        assertEquals(AckKind.REJECTED, solo.sender.last(PeerMessage.Ack.class).kind());
         hearLeaderWithAnotherSecondEntry(term, 2);
         assertEquals(List.of(1L, term, term + 1), solo.terms());
         assertEquals(AckKind.ACCEPTED, solo.sender.last(PeerMessage.Ack.class).kind());
@@ -153,7 +155,8 @@ class ForkTest
     void shouldKeepItsEntryWhenThatOfARecoveryIsCommitted()
     {
         final long term = 1 + (1 << 20);
-        solo.holding(1, term).config.initialCommitIndex = 2;
+        solo.holding(1);
+        recoverTo(term).config.initialCommitIndex = 2;
         solo.start(new InMemoryCluster());
         hearLeaderWithAnotherSecondEntry(term, 3);
         assertEquals(List.of(1L, term), solo.terms());
@@ -165,15 +168,34 @@ class ForkTest
     {
         final long term = 1 + (1 << 20);
         solo.log.append(EntryType.COMMAND, 1, FencingToken.of(1, 1), 0, new UnsafeBuffer(new byte[3]), 0, 3);
-        solo.holding(term).start(new InMemoryCluster());
+        recoverTo(term).start(new InMemoryCluster());
 
         hearLeaderWithAnotherSecondEntry(term, 3, 3);
-        assertEquals(List.of(1L), solo.terms());
         assertEquals(0, solo.raft.commitIndex());
         assertEquals(0, solo.sender.last(PeerMessage.Ack.class).matchIndex());
 
         hearLeaderWithAnotherSecondEntry(term, 2, 3);
         assertEquals(AckKind.FORKED, solo.sender.last(PeerMessage.Ack.class).kind());
         assertEquals(0, solo.raft.commitIndex());
+    }
+
+    @Test
+    void shouldCommitNoUncomparedEntryOfARecoveryWhileItsDiskIsShort()
+    {
+        final long term = 1 + (1 << 20);
+        solo.holding(1);
+        recoverTo(term).start(new InMemoryCluster());
+        solo.raft.snapshots().deferCommitted(true);
+        solo.raft.step(append(2, term + 1, 1, 0, 0, 3, new byte[0]));
+
+        hearLeaderWithAnotherSecondEntry(term, 3, 3);
+        assertEquals(0, solo.raft.commitIndex());
+    }
+
+    private SoloRaft recoverTo(final long term)
+    {
+        final UnsafeBuffer voters = new UnsafeBuffer(Configuration.ofVoters(1, 2, 3).toBytes());
+        solo.log.append(EntryType.CONFIGURATION, term, FencingToken.of(term, 1), 0, voters, 0, voters.capacity());
+        return solo.holding().stored(term, 0);
     }
 }

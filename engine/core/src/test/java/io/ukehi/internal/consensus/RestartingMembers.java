@@ -18,7 +18,7 @@ public final class RestartingMembers
     {
         this.known = known;
         solo.holding(1).config.configuration = Configuration.ofVoters(1, 2, 3).withIdentity(7).withRulesVersion(1)
-            .withProtocol(ClusterVersion.NEWEST_IN_LOG).withRulesHeld(isHeld);
+            .withProtocol(ClusterVersion.PRESENT).withRulesHeld(isHeld);
         solo.config.rulesVersion = known;
         solo.start(new InMemoryCluster());
         third = introductionOf(3, 1, 1);

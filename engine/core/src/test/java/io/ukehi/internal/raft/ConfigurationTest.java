@@ -53,7 +53,7 @@ class ConfigurationTest
     @Test
     void shouldReadNothingWhenTheMembersHaveAgreedOnALaterRelease()
     {
-        assertNull(Configuration.decode(SIMPLE.withProtocol(ClusterVersion.NEWEST_IN_LOG + 1).toBytes()));
+        assertNull(Configuration.decode(SIMPLE.withProtocol(ClusterVersion.PRESENT + 1).toBytes()));
     }
 
     @Test

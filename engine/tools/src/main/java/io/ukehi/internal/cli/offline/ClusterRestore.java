@@ -7,7 +7,6 @@ import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.os.Platform;
 import io.ukehi.internal.raft.Configuration;
-import io.ukehi.internal.raft.Terms;
 import io.ukehi.internal.replica.MemberDirectory;
 import io.ukehi.internal.settings.NodeAddress;
 import io.ukehi.internal.storage.FileStorage;
@@ -38,13 +37,6 @@ import org.agrona.BitUtil;
  */
 public record ClusterRestore(List<GroupRestore> groups, Configuration configuration)
 {
-    /**
-     * The number of terms that a restore skips. The old cluster had elections after the backup, and its fencing tokens
-     * begin with their terms. The tokens of the new cluster must be higher, so that a protected resource accepts them.
-     * A token has 32 bits for the term, so a cluster's data can be restored only about 4,000 times in a row.
-     */
-    static final long SKIPPED_TERMS = Terms.SKIPPED;
-
     /** The members create segments of their own lengths. */
     private static final int SEGMENT_LENGTH = 2 * 1024 * 1024;
 
@@ -178,6 +170,7 @@ public record ClusterRestore(List<GroupRestore> groups, Configuration configurat
     public void restore(final int memberId, final Path directory) throws IOException
     {
         checkEmpty(directory);
+        groups.forEach(group -> group.timedBy(TermClock.SYSTEM));
         if (1 == groups.size())
         {
             restore(memberId, directory, groups.getFirst(), configuration.identity());

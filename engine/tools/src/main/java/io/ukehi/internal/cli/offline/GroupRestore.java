@@ -3,6 +3,7 @@ package io.ukehi.internal.cli.offline;
 import io.ukehi.internal.archive.Range;
 import io.ukehi.internal.archive.Recording;
 import io.ukehi.internal.archive.Timeline;
+import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.ParentFile;
 import io.ukehi.internal.log.SegmentedLog;
@@ -35,6 +36,8 @@ public final class GroupRestore
     final Recording.Start start;
     /** Whether {@link #fill} has made data of an earlier release into data that such a release refuses. */
     boolean hasUpgraded;
+    /** With which the members begin; 0 until it is chosen. */
+    private long term;
 
     GroupRestore(final Recording.Start start, final SnapshotManifest snapshot, final ArchivedState archived)
     {
@@ -66,6 +69,16 @@ public final class GroupRestore
         return new GroupRestore(state.start(), state.snapshot(), state);
     }
 
+    /**
+     * Chooses the term, once, before the first {@link #fill}. No entry depends on it, so members that are restored at
+     * different times have the same log. They go on with the highest of their terms, which may take an election.
+     */
+    public GroupRestore timedBy(final TermClock clock)
+    {
+        term = 0 != term ? term : clock.termAfter(null == archived ? snapshot.term() : archived.newestTerm(), 0);
+        return this;
+    }
+
     /** The last entry of the restored state. */
     long index()
     {
@@ -85,12 +98,13 @@ public final class GroupRestore
         final LogConfig config,
         final long newLogId)
     {
+        Invariant.check(0 != term, "a restore has chosen its term");
         try (MemberDirectory member = MemberDirectory.open(storage, owner.clusterId(), owner.groupId(), memberId,
             newLogId, config.durability(Durability.EVERY).hasPeers(true), () -> 0))
         {
             try
             {
-                member.hardState().store(term(), 0);
+                member.hardState().store(term, 0);
                 member.cluster().identity(members.identity());
                 if (null != snapshot)
                 {
@@ -110,23 +124,18 @@ public final class GroupRestore
         }
     }
 
-    private long term()
-    {
-        return (null == archived ? snapshot.term() : archived.newestTerm()) + ClusterRestore.SKIPPED_TERMS;
-    }
-
     private ParentFile.Parent parent()
     {
         if (null == archived)
         {
             return new ParentFile.Parent(
-                Configuration.decode(snapshot.members()).identity(), index(), start.timeNs(), 0, term());
+                Configuration.decode(snapshot.members()).identity(), index(), start.timeNs(), 0, term);
         }
         final Timeline line = archived.range().timeline();
         // A directory that a person has renamed does not tell its identity.
         return new ParentFile.Parent(0 != line.ownerOf(index()) ? line.ownerOf(index()) : archived.identity(), index(),
             archived.last().clusterTimeNs(), line.times().shownNs(start.index(), start.timeNs()) - start.timeNs(),
-            term());
+            term);
     }
 
     /**
@@ -165,11 +174,11 @@ public final class GroupRestore
             log.onCommit(log.lastIndex());
         }
         // The members would agree on this only when all are present, and give out ids a second time until then.
-        if (0 != parent().identity() && !ClusterVersion.hasIdJumps(newest[0]))
+        if (0 != parent().identity() && !ClusterVersion.hasTimedTerms(newest[0]))
         {
             hasUpgraded = true;
             append(log, EntryType.CONFIGURATION, last.term(), last.token(), last.clusterTimeNs(),
-                new UnsafeBuffer(newest[0].withProtocol(ClusterVersion.WITH_ID_JUMPS).toBytes()));
+                new UnsafeBuffer(newest[0].withProtocol(ClusterVersion.WITH_TIMED_TERMS).toBytes()));
         }
     }
 

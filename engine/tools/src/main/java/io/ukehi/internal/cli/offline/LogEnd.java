@@ -4,6 +4,7 @@ import io.ukehi.internal.inspect.WalReader;
 import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.EntryType;
+import io.ukehi.internal.raft.Terms;
 import io.ukehi.internal.segment.WalEntry;
 import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.internal.storage.FileStorage;
@@ -49,8 +50,8 @@ record LogEnd(Configuration members, long index, long term, Point committed, Log
                     Configuration.decode(entry.payload(), 0, entry.payload().capacity()) : end.members;
                 final Point committed = entry.index() <= commitIndex && entry.index() > end.committed.index ?
                     new Point(entry.index(), entry.clusterTimeNs()) : end.committed;
-                final boolean isRecovery =
-                    entry.index() > committed.index && QuorumRecovery.isOwnEntry(end.term, entry.term());
+                final boolean isRecovery = entry.index() > committed.index &&
+                    Terms.isOfRecovery(end.term, entry.term(), EntryType.CONFIGURATION == entry.type());
                 end = new LogEnd(members, entry.index(), entry.term(), committed, isRecovery ? end : null);
             }
         }

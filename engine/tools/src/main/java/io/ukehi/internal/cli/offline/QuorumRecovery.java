@@ -4,17 +4,20 @@ import io.ukehi.fencing.FencingToken;
 import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.inspect.WalReport;
 import io.ukehi.internal.log.ClusterFile;
+import io.ukehi.internal.log.DoubtFile;
 import io.ukehi.internal.log.HardStateFile;
 import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.ParentFile;
 import io.ukehi.internal.log.SegmentedLog;
 import io.ukehi.internal.os.Platform;
+import io.ukehi.internal.raft.ClusterVersion;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.raft.Refusal;
+import io.ukehi.internal.raft.Terms;
 import io.ukehi.internal.replica.MemberDirectory;
 import io.ukehi.internal.replica.MemberStart;
 import io.ukehi.internal.replica.MissingEntriesException;
@@ -42,7 +45,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * one stopped member, and is repeated on each of the new voters.
  * <p>
  * <b>The members need not agree beforehand.</b> Each appends a configuration of the new voters to its own log, with the
- * term of its last entry plus {@link ClusterRestore#SKIPPED_TERMS}. The entry depends on nothing but the log and the
+ * term of its last entry plus {@link Terms#skipAfter a fixed skip}. The entry depends on nothing but the log and the
  * voters. So two such entries with the same index and term are the same, after the same entries (Log Matching), and
  * the logs keep their order of being up to date. Each member then waits for all the other voters, so the
  * most complete log wins the election. Its leader replaces the other entries, and chooses a new identity at random.
@@ -66,8 +69,20 @@ public final class QuorumRecovery
 {
     private static final int SCAN_LENGTH = 1024 * 1024;
 
-    private QuorumRecovery()
+    private final Storage storage;
+    private final long origin;
+    private final TermClock clock;
+
+    /**
+     * Prepares the recovery of one directory. It needs no paths, so the simulator recovers with it too.
+     *
+     * @param origin of the directory's files.
+     */
+    public QuorumRecovery(final Storage storage, final long origin, final TermClock clock)
     {
+        this.storage = storage;
+        this.origin = origin;
+        this.clock = clock;
     }
 
     /**
@@ -104,25 +119,63 @@ public final class QuorumRecovery
         final int... voters)
     {
         final Path path = directory.resolve(MemberDirectory.SNAPSHOT_DIRECTORY);
+        try (Storage snapshots = ReadOnlyStorage.isPresent(path) ? FileStorage.open(path) : new ScratchStorage())
+        {
+            return new QuorumRecovery(storage, Origin.of(directory), TermClock.SYSTEM).takeOver(snapshots, owner,
+                new LogConfig().bootId(Platform.bootId()).mountId(Platform.mountId(directory)), incarnation, voters);
+        }
+    }
+
+    /**
+     * Lets the member vote again with the entries that it has. The voters and the identity stay. A leader that needs
+     * this member's vote also gets its new term.
+     *
+     * @param members the newest that the directory names; null if it names none.
+     */
+    public void acceptLoss(final Configuration members, final long lastTerm)
+    {
+        try (HardStateFile hardState = HardStateFile.open(storage); DoubtFile doubt = DoubtFile.open(storage);
+            ClusterFile cluster = ClusterFile.open(storage))
+        {
+            final long olderTerm = null == members || ClusterVersion.hasTimedTerms(members) ? 0 : lastTerm;
+            hardState.store(clock.termAfter(hardState.term(), olderTerm), 0);
+            cluster.onOrigin(origin);
+            cluster.isCopy(false);
+            doubt.clear();
+        }
+    }
+
+    /** Makes the member one of the new voters, whose ids rise. */
+    public Result takeOver(
+        final Storage snapshots,
+        final IdentityFile.Identity owner,
+        final LogConfig config,
+        final long incarnation,
+        final int... voters)
+    {
         // This policy never gives up a log, which may be the last one of the cluster.
-        final LogConfig config = new LogConfig().corruptionPolicy(CorruptionPolicy.REFUSE_START)
-            .durability(Durability.EVERY).bootId(Platform.bootId()).mountId(Platform.mountId(directory));
-        try (Storage snapshots = ReadOnlyStorage.isPresent(path) ? FileStorage.open(path) : new ScratchStorage();
-            MemberStart start = new MemberStart(storage, snapshots, owner.memberId(), config,
-                StartRehearsal.configOf(owner)).open(owner.logId(), SystemNanoClock.INSTANCE);
+        config.corruptionPolicy(CorruptionPolicy.REFUSE_START).durability(Durability.EVERY);
+        try (MemberStart start = new MemberStart(storage, snapshots, owner.memberId(), config,
+            StartRehearsal.configOf(owner)).open(owner.logId(), SystemNanoClock.INSTANCE);
             SegmentedLog log = start.log())
         {
             final SnapshotManifest snapshot = start.snapshots().newest();
             final long last = log.lastIndex();
-            final boolean isRepeated = last >= log.firstIndex() && isOwnEntry(log.termAt(last - 1), log.lastTerm()) &&
+            final boolean isRepeated = last >= log.firstIndex() && endsWithOwnEntry(log) &&
                 last > Math.max(log.recovery().commitIndex(), null == snapshot ? 0 : snapshot.index());
             final Configuration before = newest(snapshot, log, isRepeated ? last - 1 : last);
             final Configuration after = next(before, owner.memberId(), voters);
+            final HardStateFile hardState = start.directory().hardState();
+            final long lastTerm = log.termAt(isRepeated ? last - 1 : last);
+            // The lost members may have led in the stored term without an entry reaching this log.
+            final long nextTerm = Math.max(hardState.term(), clock.termAfter(
+                isRepeated ? lastTerm : Math.max(hardState.term(), lastTerm),
+                ClusterVersion.hasTimedTerms(before) ? 0 : lastTerm));
             IdentityFile.incarnation(storage, interimOf(incarnation, owner.memberId()));
-            ParentFile.write(storage, parentOf(before.identity(), snapshot, log));
+            ParentFile.write(storage, parentOf(before.identity(), snapshot, log, nextTerm));
             final ClusterFile cluster = start.directory().cluster();
             cluster.identity(0);
-            cluster.onOrigin(Origin.of(directory));
+            cluster.onOrigin(origin);
             // A copy waits for all other voters.
             cluster.isCopy(voters.length > 1);
             start.directory().doubt().clear();
@@ -130,14 +183,11 @@ public final class QuorumRecovery
             {
                 log.truncateFrom(last);
             }
-            final long term = log.lastTerm() + ClusterRestore.SKIPPED_TERMS;
-            if (!isRepeated)
+            if (nextTerm > hardState.term())
             {
-                // The lost members may have led in the stored term without an entry reaching this log.
-                final HardStateFile hardState = start.directory().hardState();
-                hardState.store(
-                    Math.max(hardState.term(), log.lastTerm()) + ClusterRestore.SKIPPED_TERMS, owner.memberId());
+                hardState.store(nextTerm, owner.memberId());
             }
+            final long term = lastTerm + Terms.skipAfter(lastTerm);
             final long index = append(log, term, after);
             IdentityFile.incarnation(storage, incarnation);
             return new Result(incarnation, before, index, term);
@@ -151,10 +201,9 @@ public final class QuorumRecovery
 
     /** Whichever voter wins, its log has the entries that this member knows to be committed. */
     private static ParentFile.Parent parentOf(
-        final long identity, final SnapshotManifest snapshot, final SegmentedLog log)
+        final long identity, final SnapshotManifest snapshot, final SegmentedLog log, final long term)
     {
         final long index = Math.min(log.recovery().commitIndex(), log.lastIndex());
-        final long term = log.lastTerm() + ClusterRestore.SKIPPED_TERMS;
         final EntryCursor entry = log.newCursor();
         if (index >= log.firstIndex() && (null == snapshot || index > snapshot.index()) &&
             log.read(index, index, SCAN_LENGTH, entry) > 0 && entry.next())
@@ -165,10 +214,12 @@ public final class QuorumRecovery
             new ParentFile.Parent(identity, snapshot.index(), snapshot.clusterTimeNs(), 0, term);
     }
 
-    /** Whether an entry is the one that a recovery has appended. No election skips exactly that many terms. */
-    static boolean isOwnEntry(final long termBefore, final long term)
+    private static boolean endsWithOwnEntry(final SegmentedLog log)
     {
-        return term - termBefore == ClusterRestore.SKIPPED_TERMS;
+        final long last = log.lastIndex();
+        final EntryCursor entry = log.newCursor();
+        return log.read(last, last, SCAN_LENGTH, entry) > 0 && entry.next() &&
+            Terms.isOfRecovery(log.termAt(last - 1), entry.term(), EntryType.CONFIGURATION == entry.type());
     }
 
     static long randomIncarnation()

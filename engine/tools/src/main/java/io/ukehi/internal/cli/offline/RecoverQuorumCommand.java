@@ -118,7 +118,8 @@ public final class RecoverQuorumCommand implements Callable<Integer>
                     member.directory + ": the member is not in doubt; nothing to do", "isChanged", false);
                 return 0;
             }
-            if (null != owner && Group.of(member.directory, storage).isRecovering())
+            final Group group = null == owner ? null : Group.of(member.directory, storage);
+            if (null != group && group.isRecovering())
             {
                 // A voter that comes later could have the most complete log, and overturn what the others commit.
                 throw new IllegalStateException("this member waits for all that --voters has named. If one is " +
@@ -129,12 +130,8 @@ public final class RecoverQuorumCommand implements Callable<Integer>
             {
                 return 1;
             }
-            try (DoubtFile doubt = DoubtFile.open(storage); ClusterFile cluster = ClusterFile.open(storage))
-            {
-                cluster.onOrigin(Origin.of(member.directory));
-                cluster.isCopy(false);
-                doubt.clear();
-            }
+            new QuorumRecovery(storage, Origin.of(member.directory), TermClock.SYSTEM)
+                .acceptLoss(null == group ? null : group.end().members(), report.lastTerm());
             member.output.print("the member votes and counts again from its next start", "isChanged", true);
             return 0;
         }

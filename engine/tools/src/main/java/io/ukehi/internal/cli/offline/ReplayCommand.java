@@ -17,10 +17,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -167,8 +169,9 @@ public final class ReplayCommand implements Callable<Integer>
                         "ukehi: nothing is recorded before " + first.inOwnZone(begin) + ", so the replay begins there");
                     from = null;
                 });
-            lines.stream().filter(line -> !line.isGivenUp()).map(line -> line.lastTime(line.recordings().getLast()))
-                .max(Instant::compareTo).filter(end -> last.isAfter(end) && !isCovered(lines, last)).ifPresent(end ->
+            final Function<Timeline, Instant> endOf = line -> line.lastTime(line.recordings().getLast());
+            lines.stream().max(Comparator.comparing(endOf)).filter(line -> !line.isGivenUp()).map(endOf)
+                .filter(end -> last.isAfter(end) && !isCovered(lines, last)).ifPresent(end ->
                 {
                     System.err.println(
                         "ukehi: nothing is recorded after " + last.inOwnZone(end) + ", so the replay ends there");

@@ -109,7 +109,7 @@ public final class RestoreCommand implements Callable<Integer>
         }
         if (restore.groups().stream().anyMatch(group -> group.hasUpgraded))
         {
-            System.err.println("ukehi: start the members with Ukehi 0.6.0 or later, also if your program embeds it. " +
+            System.err.println("ukehi: start the members with Ukehi 0.7.0 or later, also if your program embeds it. " +
                 "For an earlier release, restore with that release's command");
         }
         final String name = Output.hex(restore.configuration().identity());
@@ -153,7 +153,7 @@ public final class RestoreCommand implements Callable<Integer>
                     if (null != group.archived)
                     {
                         remarks.println("restoring " + new RestoreReport(group.archived, target.momentOf(id))
-                            .describe(null == proof ? null : proof.view));
+                            .describe(null == proof ? null : proof.view, target.leftOutOf(id)));
                     }
                     else if (isDryRun)
                     {

@@ -30,8 +30,11 @@ final class RestoreReport
         this.asked = asked;
     }
 
-    /** @param view decodes commands; null if the operator has named no state machine. */
-    String describe(final StateView view)
+    /**
+     * @param view   decodes commands; null if the operator has named no state machine.
+     * @param counts says how many commands of each line the state lacks.
+     */
+    String describe(final StateView view, final List<String> counts)
     {
         final Found kept = lastKept();
         final Found leftOut = find(state.start(), range.toIndex(), range.recording().lastIndex(), false);
@@ -40,9 +43,11 @@ final class RestoreReport
             timeOf(range.toIndex(), state.last().clusterTimeNs()) + ", from " + range.timeline().describeLine());
         lines.add(null != kept ? "the last command is " + describe(kept, view) : null == state.snapshot() ?
             "it has no command yet" : "its last command is in the snapshot at " + state.snapshot().index());
-        lines.add(null != leftOut ? "the first command left out is " + describe(leftOut, view) :
-            range.toIndex() == range.timeline().lastIndex() ? "the archive has no later entry" :
-            "no later command was found");
+        if (null != leftOut)
+        {
+            lines.add("the first command left out is " + describe(leftOut, view));
+        }
+        lines.addAll(counts);
         state.damage().forEach(what -> lines.add("the restore begins at an older state, since it " + what));
         if (null == view)
         {

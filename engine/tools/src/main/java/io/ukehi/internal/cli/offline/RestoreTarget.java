@@ -2,6 +2,7 @@ package io.ukehi.internal.cli.offline;
 
 import io.ukehi.internal.archive.Archive;
 import io.ukehi.internal.archive.HistoryTree;
+import io.ukehi.internal.archive.LeftOut;
 import io.ukehi.internal.archive.Moment;
 import io.ukehi.internal.archive.Range;
 import io.ukehi.internal.archive.Timeline;
@@ -41,6 +42,7 @@ final class RestoreTarget
 
     private Map<Integer, Moment> moments;
     private boolean hasHadChoice;
+    private final List<List<String>> leftOut = new ArrayList<>();
 
     boolean isGiven()
     {
@@ -51,6 +53,12 @@ final class RestoreTarget
     Moment momentOf(final int groupId)
     {
         return moments.getOrDefault(groupId, moments.get(ALL_GROUPS));
+    }
+
+    /** Describes the archived commands that the state of a group lacks. */
+    List<String> leftOutOf(final int groupId)
+    {
+        return leftOut.get(groupId);
     }
 
     /** Whether the archive has had more than one history for a group. */
@@ -94,8 +102,12 @@ final class RestoreTarget
                 throw new IllegalStateException("add --to with a time, an index or latest" +
                     timelines.stream().map(timeline -> "\n" + timeline).collect(Collectors.joining()));
             }
-            ranges.add(find(timelines, moment, archive.groupCount() > 1 ? id : ALL_GROUPS));
+            final int named = archive.groupCount() > 1 ? id : ALL_GROUPS;
+            ranges.add(find(timelines, moment, named, options.isGiven() || archive.isOneHistory()));
             refuseIfUndone(ranges.getLast(), timelines);
+            final List<Timeline> all = !options.isGiven() ? timelines :
+                archive.allTimelines(id).stream().filter(line -> !isOwn.test(line.identity())).toList();
+            leftOut.add(LeftOut.describe(ranges.getLast(), all).stream().map(text -> forGroup(text, named)).toList());
             if (!moments.containsKey(id))
             {
                 commonTimes.add(ranges.getLast().toTimeNs());
@@ -129,15 +141,22 @@ final class RestoreTarget
         }
     }
 
-    private static Range find(final List<Timeline> timelines, final Moment moment, final int groupId)
+    /** With several groups, an index needs its group. */
+    private static String forGroup(final String advice, final int groupId)
+    {
+        return ALL_GROUPS == groupId ? advice : advice.replace("--to ", "--to " + groupId + "=");
+    }
+
+    private static Range find(
+        final List<Timeline> timelines, final Moment moment, final int groupId, final boolean isChosen)
     {
         try
         {
-            return Range.find(timelines, moment, moment);
+            return Range.find(timelines, moment, moment, isChosen);
         }
         catch (final IllegalArgumentException ex)
         {
-            throw new IllegalStateException(ex.getMessage() +
+            throw new IllegalStateException(forGroup(ex.getMessage(), groupId) +
                 (ALL_GROUPS == groupId ? "" : "\nIf the group has been idle since, add --to " + groupId + "=latest"),
                 ex);
         }

@@ -22,7 +22,7 @@ final class WalConvertCommand implements Callable<Integer>
     @Override
     public Integer call()
     {
-        final WalCopy.Result result = copier.copy(false);
+        final LogCopy.Result result = copier.copy(false);
         output.explain();
         System.out.println("converted " + result.entries() + " entries, " + WalText.entries(result.source()) +
             ", into " + copier.target + "; " + copier.source + " is as it was");

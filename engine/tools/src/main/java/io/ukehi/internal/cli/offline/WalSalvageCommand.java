@@ -32,7 +32,7 @@ final class WalSalvageCommand implements Callable<Integer>
     @Override
     public Integer call() throws IOException
     {
-        final WalCopy.Result result = copier.copy(true);
+        final LogCopy.Result result = copier.copy(true);
         final ByteArrayOutputStream text = new ByteArrayOutputStream();
         report(result, new PrintStream(text, true, StandardCharsets.UTF_8));
         Files.write(copier.target.resolve(REPORT_FILE), text.toByteArray());
@@ -40,7 +40,7 @@ final class WalSalvageCommand implements Callable<Integer>
         return 0;
     }
 
-    private void report(final WalCopy.Result result, final PrintStream out)
+    private void report(final LogCopy.Result result, final PrintStream out)
     {
         out.println("saved " + result.entries() + " entries of " + copier.source + ": " +
             WalText.entries(result.source()));

@@ -1,0 +1,140 @@
+package io.ukehi.internal.archive;
+
+import io.ukehi.internal.raft.EntryType;
+import io.ukehi.internal.raft.Terms;
+import io.ukehi.log.StorageException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongConsumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.agrona.collections.LongHashSet;
+
+/**
+ * The commands of one line that a state lacks.
+ *
+ * @param commands    how many were found.
+ * @param unreadCount the further entries that may be commands. They are missing, damaged, too many to read, or cannot
+ *                    be compared.
+ */
+public record LeftOut(Timeline line, long commands, long unreadCount)
+{
+    /** A look at last month must not read all files since then. */
+    private static final int MAX_ENTRIES = 250_000;
+    private static final long MAX_LENGTH = 256L << 20;
+    /** Spreads the tokens, which earlier releases may have repeated, before the time is added. */
+    private static final long ODD_FACTOR = 0x9E3779B97F4A7C15L;
+
+    /** What the state at the end of a range lacks of each line; nothing for a line whose commands it has. */
+    public static List<LeftOut> by(final Range range, final List<Timeline> lines)
+    {
+        return lines.stream().map(line -> of(range, line)).filter(left -> left.commands + left.unreadCount > 0)
+            .toList();
+    }
+
+    /** Sentences for a person, without their full stops. */
+    public static List<String> describe(final Range range, final List<Timeline> lines)
+    {
+        final List<String> sentences = new ArrayList<>();
+        by(range, lines).forEach(left -> sentences.add("this state leaves out " + left.count() + " of " +
+            left.line.name() + left.line.optionsForEnd(lines.size() > 1).map(": to reach its end, use "::concat)
+            .orElse("")));
+        if (sentences.isEmpty())
+        {
+            sentences.add("this state has all recorded commands");
+        }
+        if (range.isAtLoss())
+        {
+            sentences.add("this line has lost what clients wrote between entry " + range.toIndex() + " and that time");
+        }
+        return sentences;
+    }
+
+    private String count()
+    {
+        return (0 == unreadCount ? "" : commands + " to ") + (commands + unreadCount) +
+            (1 == commands && 0 == unreadCount ? " command" : " commands");
+    }
+
+    private static LeftOut of(final Range range, final Timeline line)
+    {
+        final long sharedIndex = Math.clamp(range.timeline().sharedIndex(line), 0, range.toIndex());
+        if (mayHaveTwoLogs(Math.min(sharedIndex, line.lastIndex()), range.timeline(), line))
+        {
+            return new LeftOut(line, 0, line.lastIndex());
+        }
+        // A recovery of the quorum names the branch at an entry known to be committed, and keeps later ones too.
+        final LongHashSet kept = new LongHashSet();
+        final long keptIndex = Math.max(sharedIndex, Math.min(range.toIndex(), line.lastIndex()));
+        final long keptCount = visit(range.timeline(), sharedIndex, keptIndex, kept::add);
+        final long[] commands = {0};
+        final long readCount =
+            visit(line, sharedIndex, line.lastIndex(), command -> commands[0] += kept.contains(command) ? 0 : 1);
+        final long unsure = keptCount >= MAX_ENTRIES ? 0 : Math.min(commands[0], keptIndex - sharedIndex - keptCount);
+        return new LeftOut(
+            line, commands[0] - unsure, Math.max(0, line.lastIndex() - sharedIndex) - readCount + unsure);
+    }
+
+    /** A cluster that has lost entries and kept its identity has had two logs, and each line may continue another. */
+    private static boolean mayHaveTwoLogs(final long index, final Timeline one, final Timeline other)
+    {
+        try
+        {
+            final boolean isOwn = one.name().equals(other.name());
+            return hasLossInGap(one, isOwn) || hasLossInGap(other, isOwn) || !isOwn &&
+                Stream.of(one, other).flatMap(line -> line.recordings().stream())
+                .filter(recording -> recording.firstIndex() <= index && index <= recording.lastIndex())
+                .map(recording -> LastEntry.of(recording, index).timeNs()).distinct().count() > 1;
+        }
+        catch (final StorageException ignore)
+        {
+            return true;
+        }
+    }
+
+    /** @param isBranchLeftOut whether a gap at a branch does not count, because the earlier history reports it. */
+    private static boolean hasLossInGap(final Timeline line, final boolean isBranchLeftOut)
+    {
+        return IntStream.range(1, line.recordings().size()).anyMatch(i ->
+        {
+            final Recording before = line.recordings().get(i - 1);
+            final Recording after = line.recordings().get(i);
+            final long endIndex = line.sharedIndex(line.ownerOf(before.lastIndex()));
+            return endIndex > (isBranchLeftOut ? after.firstIndex() : before.lastIndex()) && Terms.isSkip(
+                LastEntry.of(before, before.lastIndex()).term(), LastEntry.of(after, after.firstIndex()).term());
+        });
+    }
+
+    /** Passes on a number for each command that tells it from all others. Returns the number of entries read. */
+    private static long visit(
+        final Timeline line, final long afterIndex, final long toIndex, final LongConsumer onCommand)
+    {
+        final long[] count = {0};
+        final long[] length = {0};
+        for (final Recording recording : line.recordings())
+        {
+            final long lastIndex = Math.min(toIndex, recording.lastIndex());
+            try
+            {
+                recording.startFor(afterIndex).forEach(lastIndex > afterIndex ? lastIndex : 0, entry ->
+                {
+                    if (entry.index() > afterIndex)
+                    {
+                        count[0]++;
+                        length[0] += entry.payloadLength();
+                        if (EntryType.isCommand(entry.type()))
+                        {
+                            onCommand.accept(entry.token() * ODD_FACTOR + entry.clusterTimeNs());
+                        }
+                    }
+                    return count[0] < MAX_ENTRIES && length[0] < MAX_LENGTH;
+                });
+            }
+            catch (final StorageException ignore)
+            {
+                // The state does not need this file, and its entries count as unread.
+            }
+        }
+        return count[0];
+    }
+}
