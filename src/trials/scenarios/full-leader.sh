@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
-# All disks are full when the leader dies, so the next one cannot store an entry. Then the other two get more room.
+# All disks are full when the leader dies, so the next one cannot store a command. Then the other two get more room.
 # Needs root.
 . "$(dirname "$0")/../lib/common.bash"
 needs root
 mounts "$0"
 for id in 1 2 3; do mkdir $id; mount -t tmpfs -o size=16m tmpfs $id; done
-export UKEHI_SEGMENT_LENGTH=4m
+# A snapshot would free the disks.
+export UKEHI_SEGMENT_LENGTH=4m UKEHI_SNAPSHOT_ENTRIES=0
 all=$(clients 1 2 3)
 # Member 2 is always quicker than member 3 to stand for election.
 UKEHI_ELECTION_TIMEOUT_MIN=15s UKEHI_ELECTION_TIMEOUT_MAX=20s start 3 "$(members 1 2 3)"

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.internal.aeron.SharedMemory;
+import io.ukehi.internal.replica.Room;
 import io.ukehi.kv.KvStateMachine;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,7 +22,8 @@ class NodeBudgetTest
 
     private NodeBudget budget(final long heapMib, final long memoryMib, final long sharedMib)
     {
-        return new NodeBudget(context, new NodeBudget.Machine(heapMib * MIB, memoryMib * MIB, sharedMib * MIB));
+        return new NodeBudget(
+            context, new NodeBudget.Machine(heapMib * MIB, memoryMib * MIB, sharedMib * MIB, Long.MAX_VALUE));
     }
 
     private static void assertOneWarning(final NodeBudget budget, final String part)
@@ -120,5 +122,19 @@ class NodeBudgetTest
     {
         assertEquals("request keys: room for 1,248 new keys a second, if each takes 112 bytes for 3600 s",
             budget(512, 8_192, 512).describe().getLast());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"400, 1, 0", "400, 1, 1024", "4000, 4, 0", "40, 1, 0"})
+    void shouldPlanNoMoreThanTheDiskHoldsTwice(final long diskMib, final int groups, final long keysMib)
+    {
+        context.groups(groups).keysLimit(keysMib * MIB);
+        final NodeBudget budget =
+            new NodeBudget(context, new NodeBudget.Machine(2048 * MIB, 32_768 * MIB, 4096 * MIB, diskMib * MIB));
+        final Room room = budget.room.planned();
+
+        assertTrue(2 * groups * (room.state() + room.keys() + room.replies() + 16 * room.timers()) < diskMib * MIB);
+        assertTrue(budget.describe().getLast().startsWith("disk: " + diskMib + " MiB"));
+        assertEquals(0 != keysMib, budget.warnings().toString().contains("a larger disk, or lower ukehi.keys.limit"));
     }
 }

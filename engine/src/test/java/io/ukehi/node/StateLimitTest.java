@@ -78,7 +78,7 @@ class StateLimitTest
             capacities[3] = LEAST - 1;
             cluster.start(3);
             Await.await(() -> cluster.errors().stream().anyMatch(
-                error -> error.getMessage().startsWith("member 3 has memory for ")));
+                error -> error.getMessage().startsWith("member 3 has room for ")));
             assertEquals(KvStatus.FULL, statusOf(TestCluster.put(cluster.awaitLeader(), "another", VALUE)));
         }
     }

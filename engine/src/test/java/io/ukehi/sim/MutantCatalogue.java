@@ -48,6 +48,7 @@ final class MutantCatalogue
         MUTANTS.addAll(ProcedureMutants.all());
         MUTANTS.addAll(RunMutants.all());
         MUTANTS.addAll(OverloadMutants.all());
+        MUTANTS.addAll(SizeMutants.all());
     }
 
     private MutantCatalogue()

@@ -10,7 +10,8 @@ import java.util.function.Supplier;
  * Runs the simulator, from a test with {@link #check} or from the command line with {@code --seed N [--seeds N]
  * [--events N] [--trace | --digest | --mix-ups | --upgrades | --procedures]}. The command line runs each seed as a
  * cluster with faults ({@link World}), with {@link Restores}, {@link Upgrades}, {@link Procedures}, {@link Reboots},
- * {@link Archives}, {@link Histories} and {@link Overloads}, and as clusters with operators' mistakes ({@link MixUps}).
+ * {@link Archives}, {@link Histories}, {@link Overloads}, {@link Disasters} and {@link Sizes}, and as clusters
+ * with operators' mistakes ({@link MixUps}).
  * The last three options run only that part.
  */
 public final class Simulate
@@ -124,17 +125,14 @@ public final class Simulate
     private static String smallReport(final long seed)
     {
         final Restores restores = new Restores(seed);
-        final Reboots reboots = new Reboots(seed);
-        final Archives archives = new Archives(seed);
-        final Histories histories = new Histories(seed);
-        final Overloads overloads = new Overloads(seed);
         String report = reportOf(restores::run, restores::describe, Long.toString(seed));
         report = null != report ? report : upgradeReport(seed);
         report = null != report ? report : procedureReport(seed, new FeaturePairs());
-        report = null != report ? report : reportOf(reboots::run, reboots::describe, Long.toString(seed));
-        report = null != report ? report : reportOf(archives::run, archives::describe, Long.toString(seed));
-        report = null != report ? report : reportOf(histories::run, histories::describe, Long.toString(seed));
-        report = null != report ? report : reportOf(overloads::run, overloads::describe, Long.toString(seed));
+        for (final SteppedCluster<?> cluster : List.of(new Reboots(seed), new Archives(seed), new Histories(seed),
+            new Overloads(seed), new Disasters(seed), new Sizes(seed)))
+        {
+            report = null != report ? report : reportOf(cluster::run, cluster::describe, Long.toString(seed));
+        }
         return null != report ? report : mixUpReport(seed);
     }
 
@@ -187,6 +185,8 @@ public final class Simulate
                 Archives.simulate(seed + i);
                 Histories.simulate(seed + i);
                 Overloads.simulate(seed + i);
+                Disasters.simulate(seed + i);
+                Sizes.simulate(seed + i);
                 bad += isGood(mixUpReport(seed + i), out) ? 0 : 1;
             }
             catch (final Violation violation)

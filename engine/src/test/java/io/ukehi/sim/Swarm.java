@@ -124,6 +124,8 @@ public final class Swarm
         Archives.simulate(seed);
         Histories.simulate(seed);
         Overloads.simulate(seed);
+        Disasters.simulate(seed);
+        Sizes.simulate(seed);
     }
 
     private synchronized void collect(final World world)

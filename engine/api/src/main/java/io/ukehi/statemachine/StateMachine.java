@@ -69,7 +69,7 @@ public interface StateMachine
     /**
      * The number of bytes of state for which this replica has memory, as the state machine counts them. The thread that
      * launches the node may call this method several times before {@link #onStart()}. The members exchange the values
-     * and agree on a limit: see {@link #onStateLimit}.
+     * and agree on a limit, which a small disk lowers: see {@link #onStateLimit}.
      *
      * @return 0 or more; {@link Long#MAX_VALUE} for a state machine that has no limit.
      */

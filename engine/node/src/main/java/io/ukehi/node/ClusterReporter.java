@@ -1,5 +1,6 @@
 package io.ukehi.node;
 
+import io.ukehi.internal.consensus.SharedLimit;
 import io.ukehi.internal.http.ClusterTimeText;
 import io.ukehi.internal.raft.ClusterListener;
 import io.ukehi.internal.raft.ClusterMemory;
@@ -14,6 +15,9 @@ import java.util.stream.Collectors;
 /** Reports mistakes with members and clusters to the error handler, each with its remedy. */
 final class ClusterReporter implements ClusterListener
 {
+    private static final String FALLS = ", and as large a disk. Otherwise the limit falls as soon as the use fits; " +
+        "\"ukehi status\" shows if it does not";
+
     private final int memberId;
     private final long bootstrapTimeoutNs;
     private final LongSupplier identity;
@@ -161,34 +165,34 @@ final class ClusterReporter implements ClusterListener
     @Override
     public void onLittleMemory(final long capacity, final long stateLimit)
     {
-        report.accept("member " + memberId + " has memory for " + mebibytes(capacity) +
+        report.accept("member " + memberId + " has room for " + mebibytes(capacity) +
             " of state, and its group may hold " + mebibytes(stateLimit) +
             ": the member stops when it runs out of memory. Give it as much as the others have " +
-            "(-XX:MaxDirectMemorySize, or -Xmx where that is not set)");
+            "(-XX:MaxDirectMemorySize, or -Xmx where that is not set)" + FALLS);
     }
 
     @Override
     public void onLittleTimerMemory(final int capacity, final int timerLimit)
     {
-        if (isNearly(capacity, timerLimit))
+        if (SharedLimit.isEnough(capacity, timerLimit))
         {
             return;
         }
         report.accept("member " + memberId + " has room for " + capacity + " pending timers, and its group may hold " +
             timerLimit + ": the member may run out of heap. Give it the heap (-Xmx) and the ukehi.timer.limit of the " +
-            "others. The limit falls when no member has room for it");
+            "others" + FALLS);
     }
 
     @Override
     public void onLittleReplyMemory(final long capacity, final long replyLimit)
     {
-        if (isNearly(capacity, replyLimit))
+        if (SharedLimit.isEnough(capacity, replyLimit))
         {
             return;
         }
         report.accept("member " + memberId + " has room for " + mebibytes(capacity) + " of kept replies, and its " +
             "group may keep " + mebibytes(replyLimit) + ": the member may run out of heap. Give it the heap (-Xmx) " +
-            "of the others. The limit falls when no member has room for it");
+            "of the others" + FALLS);
     }
 
     @Override
@@ -196,21 +200,11 @@ final class ClusterReporter implements ClusterListener
     {
         report.accept("member " + memberId + " has planned for " + mebibytes(capacity) + " of request keys, and its " +
             "group may keep " + mebibytes(keyLimit) + ": the member may take more memory than it has planned. Give " +
-            "all members the same " + NodeContext.KEYS_LIMIT_PROP_NAME + ". The limit falls when no member has " +
-            "planned for it");
+            "all members the same " + NodeContext.KEYS_LIMIT_PROP_NAME + FALLS);
     }
 
     private static String mebibytes(final long bytes)
     {
         return String.format(Locale.ROOT, "%.1f MiB", bytes / (double)(1 << 20));
-    }
-
-    /**
-     * Each release plans its heap a little differently, so an upgraded member may have slightly less room with the same
-     * heap. That is harmless, because timers and replies together get less than half of what is left.
-     */
-    private static boolean isNearly(final long capacity, final long limit)
-    {
-        return capacity >= limit - limit / 16;
     }
 }

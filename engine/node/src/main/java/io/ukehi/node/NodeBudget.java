@@ -8,7 +8,9 @@ import io.ukehi.internal.connection.MessageSender;
 import io.ukehi.internal.connection.TermLengths;
 import io.ukehi.internal.os.MachineLimits;
 import io.ukehi.internal.replica.BackupStream;
+import io.ukehi.internal.replica.MemberRoom;
 import io.ukehi.internal.replica.ReplicaLimits;
+import io.ukehi.internal.replica.Room;
 import io.ukehi.internal.replica.Streams;
 import io.ukehi.internal.segment.ShortFrames;
 import io.ukehi.internal.settings.KeyRoom;
@@ -19,6 +21,7 @@ import io.ukehi.internal.statemachine.Timers;
 import io.ukehi.internal.tcp.TcpLimits;
 import io.ukehi.internal.transport.ClientFrontendConfig;
 import io.ukehi.statemachine.Services;
+import java.io.File;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -82,15 +85,27 @@ final class NodeBudget
      * What the machine or container gives the process.
      *
      * @param sharedFree free bytes where the media driver will have its files.
+     * @param disk       size of the data directory's file system; {@link Long#MAX_VALUE} if it does not say.
      */
-    record Machine(long heap, long memory, long sharedFree)
+    record Machine(long heap, long memory, long sharedFree, long disk)
     {
         static Machine of(final NodeContext context)
         {
             final String name = context.aeronDirectoryName();
             return new Machine(Runtime.getRuntime().maxMemory(), MachineLimits.memoryBytes(),
                 DriverDirectory.usableLength(context.isAeronDirectoryOwn ?
-                DriverDirectory.choose(name, context.sharedMemoryLength()) : name));
+                DriverDirectory.choose(name, context.sharedMemoryLength()) : name),
+                diskOf(new File(context.dataDirectoryName()).getAbsoluteFile()));
+        }
+
+        /** The directory may not exist yet. */
+        private static long diskOf(final File directory)
+        {
+            if (!directory.exists() && null != directory.getParentFile())
+            {
+                return diskOf(directory.getParentFile());
+            }
+            return 0 == directory.getTotalSpace() ? Long.MAX_VALUE : directory.getTotalSpace();
         }
     }
 
@@ -98,6 +113,7 @@ final class NodeBudget
     final int timerLimit;
     final long keptRepliesLength;
     final long keysLimit;
+    final MemberRoom.Plan room;
     final long requestPoolLength;
     final long replyPoolLength;
     final long subscriberPoolLength;
@@ -111,6 +127,7 @@ final class NodeBudget
     private final Machine machine;
     private final long driverLength;
     private final long membersLength;
+    private final boolean isLimitedByDisk;
 
     NodeBudget(final NodeContext context, final Machine machine)
     {
@@ -126,7 +143,8 @@ final class NodeBudget
         final long leastKeysLimit = 0 != context.keysLimit() ? context.keysLimit() : Math.max(1, heap / 16 / MIB) * MIB;
         final long spare = machine.memory - lengthWithoutClients(leastKeysLimit);
         streamsLength = isExternal ? 0 : streamsLength(frontend, lengthPerPeer, spare);
-        keysLimit = 0 != context.keysLimit() ? leastKeysLimit : Math.max(leastKeysLimit, keysLimitIn(spare));
+        final boolean isKeysLimitSet = 0 != context.keysLimit();
+        final long keysInMemory = isKeysLimitSet ? leastKeysLimit : Math.max(leastKeysLimit, keysLimitIn(spare));
         final long byStreams = isExternal ? Long.MAX_VALUE : ClientStreams.placesIn(streamsLength) / context.groups();
         clients = Math.clamp(Math.min(heap / 4 / CLIENT_LENGTH, byStreams), 1, context.sessionLimit());
 
@@ -137,6 +155,19 @@ final class NodeBudget
         requestPoolLength = poolLength(rest, frontend.maxRequestLength());
         replyPoolLength = poolLength(rest, frontend.maxReplyMessageLength());
         subscriberPoolLength = poolLength(rest, RECORD_OVERHEAD + longestMessage());
+
+        final long state = context.stateMachine().stateCapacity();
+        final long wholeLength = Room.snapshotLengthFor(machine.disk / context.groups(), context.segmentLength());
+        final long snapshotLength = wholeLength - Math.min(context.pushRetention(), wholeLength / 8);
+        // The clients' streams seldom take their share, so keys that exist may have most of it.
+        final long furtherKeys = isKeysLimitSet ? 0 : Keys.limitFor(Math.max(0, spare) / 4 * 3) / context.groups();
+        final long mostTimers = 0 != context.timerLimit() ? timerLimit : Math.min(MAX_TIMER_LIMIT, timerLimit * 3L / 2);
+        final Room inMemory = new Room(state, timerLimit, keptRepliesLength, keysInMemory);
+        room = new MemberRoom.Plan(inMemory.within(snapshotLength, isKeysLimitSet),
+            new Room(state, mostTimers, keptRepliesLength, leastKeysLimit + furtherKeys), snapshotLength,
+            context.groups(), context.reservedDisk);
+        keysLimit = room.planned().keys();
+        isLimitedByDisk = !inMemory.equals(room.planned());
     }
 
     /**
@@ -278,7 +309,7 @@ final class NodeBudget
     {
         final String each = 1 == context.groups() ? "" : " for each group";
         final long heap = machine.heap / context.groups();
-        return List.of(
+        final List<String> lines = new ArrayList<>(List.of(
             "takes " + clientsText() + each + ", and at most " + mib(totalLength()) + " MiB of memory",
             "heap" + each + ": " + mib(heapLength()) + " of " + mib(heap) +
             " MiB (clients " + mib(heapForClients()) + ", long messages " + mib(heapForLongMessages()) +
@@ -295,7 +326,20 @@ final class NodeBudget
             "TCP ports: at most " + TcpLimits.MACHINE.threads(true, true) + " threads and " +
             TcpLimits.MACHINE.descriptors(true, true) + " descriptors",
             "request keys" + each + ": room for " + KeyRoom.describe(Keys.limitOfCommands(keysLimit),
-            TimeUnit.NANOSECONDS.toSeconds(context.keysRetentionNs()), KeyRoom.USUAL_KEY_LENGTH));
+            TimeUnit.NANOSECONDS.toSeconds(context.keysRetentionNs()), KeyRoom.USUAL_KEY_LENGTH)));
+        if (isLimitedByDisk)
+        {
+            lines.add("disk: " + describeDisk() + each);
+        }
+        return List.copyOf(lines);
+    }
+
+    private String describeDisk()
+    {
+        final Room planned = room.planned();
+        return mib(machine.disk) + " MiB, which holds snapshots of only " +
+            (Long.MAX_VALUE == planned.state() ? "" : mib(planned.state()) + " MiB of state, ") + mib(planned.keys()) +
+            " MiB of request keys, " + mib(planned.replies()) + " MiB of replies and " + planned.timers() + " timers";
     }
 
     private String clientsText()
@@ -334,6 +378,12 @@ final class NodeBudget
                 (context.groups() > 1 ? NodeContext.GROUPS_PROP_NAME + ", " : "") +
                 (0 != context.timerLimit() ? NodeContext.TIMER_LIMIT_PROP_NAME + ", " : "") +
                 NodeContext.PUSH_RETENTION_PROP_NAME + ", or the longest command and reply");
+        }
+        if (keysLimit < context.keysLimit() || room.planned().timers() < context.timerLimit())
+        {
+            warnings.add("has a disk of " + describeDisk() + ". Give it a larger disk, or lower " +
+                (keysLimit < context.keysLimit() ?
+                NodeContext.KEYS_LIMIT_PROP_NAME : NodeContext.TIMER_LIMIT_PROP_NAME));
         }
         if (clients < context.sessionLimit())
         {

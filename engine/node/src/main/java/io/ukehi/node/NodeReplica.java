@@ -50,6 +50,7 @@ final class NodeReplica
             context.stateMachine(), context.parts.replicaLimits().with(context.parts.checkPolicy(parts.clock)), events)
             .timedBy(parts.clock, CycleBudget.quantumNs(config.heartbeatIntervalNs, context.groups()))
             .forDecider(context.dataDirectoryName(), !context.settings.isSet(NodeContext.SNAPSHOT_ENTRIES));
+        replica.room().plan(context.budget().room);
         if (null != parts.archive)
         {
             parts.archive.feedFrom(replica, storage.start, config);

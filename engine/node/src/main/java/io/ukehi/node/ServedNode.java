@@ -74,6 +74,8 @@ final class ServedNode implements ServedMember
         /** Random number of the cluster, 0 if none has begun. */
         long clusterIdentity;
         boolean isHeldByVoters;
+        /** Null unless the member is too small for its cluster. */
+        String lack;
 
         /**
          * @param hasDigest whether the report needs it. A digest may be slow, and probes come every few seconds.
@@ -98,6 +100,7 @@ final class ServedNode implements ServedMember
             stateDigest = hasDigest ? replica.stateDigest() : 0;
             clusterIdentity = raft.clusterIdentity();
             isHeldByVoters = raft.isHeldByVoters();
+            lack = replica.room().lack();
             for (int i = 0; i < memberIds.length; i++)
             {
                 memberIndexes[i] = raft.matchIndex(memberIds[i]);
@@ -308,6 +311,10 @@ final class ServedNode implements ServedMember
         }
         status.put("role", nameOf(NodeRole.get((short)report.get(NodeCounters.Kind.ROLE))));
         status.put("isDiskFull", parts.storage.log.isFull());
+        if (null != report.lack)
+        {
+            status.put("tooSmall", report.lack);
+        }
         final DriverSecurity security = parts.aeron.security;
         if (null != security)
         {

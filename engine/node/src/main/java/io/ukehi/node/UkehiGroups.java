@@ -104,6 +104,7 @@ public final class UkehiGroups implements AutoCloseable
         }
         for (int id = 0; id < contexts.length; id++)
         {
+            contexts[id].reservedDisk = first.reservedDisk;
             contexts[id].groups(contexts.length).groupId(id).conclude();
         }
         checkProtection(contexts);

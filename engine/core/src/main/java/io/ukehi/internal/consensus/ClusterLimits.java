@@ -4,19 +4,17 @@ import io.ukehi.internal.raft.ClusterVersion;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.KeyTerms;
 import java.util.Arrays;
-import java.util.function.ToLongFunction;
 
 /**
  * Decides the limits and the state machine version that all members must share. The leader writes them into the
  * {@link Configuration}, so that they are in force from the same entry on everywhere.
  * <p>
- * <b>The maximum size of the state</b> of a group, in bytes: each member reports how much it has memory for, and the
- * lowest value counts. There is no limit until all members have a version that knows it. A limit stays while any member
- * has that much memory. A member that returns with less gets a warning, and the others continue. The limit rises when
- * all members have more, and falls when no member has that much.
+ * <b>Each {@link SharedLimit}</b> follows the capacities that the members report. There is no limit until all members
+ * have a release that knows it. A limit rises when all members have more. It falls to a member's capacity as soon as
+ * the present use fits that. Otherwise it stays, because one small member must not make the others refuse all writes,
+ * and it falls only when no member has that much. A member that is too small does not become a voter.
  * <p>
- * <b>The number of pending timers</b>, <b>the bytes of kept replies</b> and <b>the bytes of request keys</b> have
- * limits by the same rule, which also decides the keys' retention.
+ * <b>The keys' retention</b> rises when all members want more, and falls when no member wants that much.
  * <p>
  * <b>The state machine version</b> is the highest one that all members know, unless an operator holds it
  * ({@link RulesControl}). It never falls, because the state may depend on it.
@@ -26,6 +24,8 @@ import java.util.function.ToLongFunction;
  */
 final class ClusterLimits
 {
+    LimitUse use = LimitUse.NONE;
+
     private final RaftConfig config;
     private final Membership membership;
     private final Peers peers;
@@ -70,18 +70,95 @@ final class ClusterLimits
         return agreedCommandLength;
     }
 
-    /** The configuration with the limits that the leader writes. */
+    /** The configuration with the limits that are new or higher. All members must have introduced themselves. */
     Configuration withLimits(final Configuration current, final long nowNs)
     {
-        final Configuration limited = current.withStateLimit(
-            limit(current, current.stateLimit(), config.stateCapacity, peer -> peer.stateCapacity));
+        final Configuration limited = current.withStateLimit(raised(current, SharedLimit.STATE));
         if (!releases.allKnowHeapLimits())
         {
             return limited;
         }
-        return limited.withKeys(keys(current, nowNs)).withHeapLimits(
-            (int)limit(current, current.timerLimit(), config.timerCapacity, peer -> peer.timerCapacity),
-            limit(current, current.replyLimit(), config.replyCapacity, peer -> peer.replyCapacity));
+        return limited.withKeys(keys(current, nowNs))
+            .withHeapLimits((int)raised(current, SharedLimit.TIMERS), raised(current, SharedLimit.REPLIES));
+    }
+
+    /** The configuration with lower limits. That needs no word of an absent member, which a smaller one may replace. */
+    Configuration withLowerLimits(final Configuration current)
+    {
+        Configuration lowered = current;
+        for (int i = 0; use.isKnown() && i < SharedLimit.ALL.size(); i++)
+        {
+            final SharedLimit limit = SharedLimit.ALL.get(i);
+            lowered = limit.isSetIn(current) ? limit.with(lowered, lowered(current, limit)) : lowered;
+        }
+        return lowered;
+    }
+
+    private long raised(final Configuration current, final SharedLimit limit)
+    {
+        final long inForce = limit.of(current);
+        long least = limit.capacityOf(config);
+        long most = least;
+        for (final int id : current.members())
+        {
+            if (id != config.nodeId && peers.of(id).isIntroduced)
+            {
+                least = Math.min(least, limit.capacityOf(peers.of(id)));
+                most = Math.max(most, limit.capacityOf(peers.of(id)));
+            }
+        }
+        return least > inForce || !limit.isSetIn(current) && most < inForce ? least : inForce;
+    }
+
+    private long lowered(final Configuration current, final SharedLimit limit)
+    {
+        final long inForce = limit.of(current);
+        final long needed = use.needed(limit);
+        long fitting = inForce;
+        long least = inForce;
+        long most = 0;
+        for (final int id : current.members())
+        {
+            final long told = id == config.nodeId ? limit.capacityOf(config) : settledCapacity(peers.of(id), limit);
+            final long capacity = 0 == told ? inForce : told;
+            fitting = needed <= capacity ? Math.min(fitting, capacity) : fitting;
+            least = Math.min(least, capacity);
+            most = Math.max(most, capacity);
+        }
+        return most < Math.min(inForce, needed) ? Math.clamp(use.floor(limit), least, inForce) : fitting;
+    }
+
+    /** Returns 0 if it is not known. A member that catches up may offer more when it has seen the use. */
+    private static long settledCapacity(final Peer peer, final SharedLimit limit)
+    {
+        return peer.isIntroduced && !peer.isOccupied ? limit.capacityOf(peer) : 0;
+    }
+
+    /**
+     * A limit in force that a member has no room for; null if there is none. As much as this leader has is always
+     * enough, so that a cluster which has outgrown its machines can still replace one.
+     */
+    SharedLimit exceededAt(final int id)
+    {
+        final Configuration current = membership.current();
+        for (int i = 0; peers.of(id).isIntroduced && i < SharedLimit.ALL.size(); i++)
+        {
+            final SharedLimit limit = SharedLimit.ALL.get(i);
+            if (limit.isSetIn(current) && !SharedLimit.isEnough(
+                limit.capacityOf(peers.of(id)), Math.min(limit.of(current), limit.capacityOf(config))))
+            {
+                return limit;
+            }
+        }
+        return null;
+    }
+
+    /** Says what a member lacks; null if the limits fit it, or may still fall that far. */
+    String lackOf(final int id)
+    {
+        final SharedLimit limit = exceededAt(id);
+        final long capacity = null == limit || !use.isKnown() ? 0 : settledCapacity(peers.of(id), limit);
+        return 0 == capacity || use.needed(limit) <= capacity ? null : limit.describeLack(capacity, use.needed(limit));
     }
 
     /**
@@ -93,24 +170,22 @@ final class ClusterLimits
         final KeyTerms inForce = current.keys();
         final boolean mustWait = !inForce.areSet() && Arrays.stream(current.members())
             .anyMatch(id -> id != config.nodeId && !peers.isAsIntroduced(peers.of(id), nowNs));
-        final KeyTerms next = new KeyTerms(
-            limit(current, inForce.limit(), config.keys.limit(), peer -> peer.keyCapacity),
-            limit(current, inForce.retentionNs(), config.keys.retentionNs(), peer -> peer.keyRetentionNs));
+        final KeyTerms next = new KeyTerms(raised(current, SharedLimit.KEYS), retentionNs(current));
         return mustWait || !next.areSet() ? inForce : next;
     }
 
-    private long limit(
-        final Configuration current, final long inForce, final long ownCapacity, final ToLongFunction<Peer> capacity)
+    private long retentionNs(final Configuration current)
     {
-        long least = ownCapacity;
-        long most = ownCapacity;
+        final long inForce = current.keys().retentionNs();
+        long least = config.keys.retentionNs();
+        long most = least;
         for (final int id : current.members())
         {
             final Peer peer = peers.of(id);
             if (id != config.nodeId && peer.isIntroduced)
             {
-                least = Math.min(least, capacity.applyAsLong(peer));
-                most = Math.max(most, capacity.applyAsLong(peer));
+                least = Math.min(least, peer.keyRetentionNs);
+                most = Math.max(most, peer.keyRetentionNs);
             }
         }
         return least > inForce || most < inForce ? least : inForce;

@@ -45,7 +45,7 @@ final class DiskWatch
     {
         if (!Refusal.STORAGE_FULL.is(result))
         {
-            isFull = false;
+            isFull = isFull && log.isNearlyOut();
         }
         else if (!isFull)
         {
@@ -54,7 +54,7 @@ final class DiskWatch
         }
     }
 
-    /** Whether there has been no room for any entry for an election timeout, and still is none. */
+    /** Whether there has been no room for a command for an election timeout, and still is none. */
     boolean isFullForLong(final long nowNs)
     {
         return isFull && nowNs - fullSinceNs >= config.electionTimeoutMaxNs && log.isFull();

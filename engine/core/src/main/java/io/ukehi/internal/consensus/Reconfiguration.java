@@ -15,7 +15,7 @@ import java.util.Arrays;
  * <p>
  * New voters catch up in rounds. A round has all entries that were in the log at its beginning. When a new voter
  * completes a round in less than the shortest election timeout, it is close enough to vote. It must then pass the
- * {@link NewcomerCheck}.
+ * {@link NewcomerCheck}, and have room for the {@link ClusterLimits}.
  * <p>
  * A change ends when its leader steps down. The same request to the next leader continues it.
  */
@@ -194,7 +194,15 @@ final class Reconfiguration
         }
         if (hasLog(i, replicator) && check.hasPassed(id, begunIndex, peer.isOccupied))
         {
-            return true;
+            if (null == state.clusterLimits.exceededAt(id))
+            {
+                return true;
+            }
+            if (null != state.clusterLimits.lackOf(id))
+            {
+                end(ReconfigurationOutcome.NEWCOMER_TOO_SMALL);
+                return false;
+            }
         }
         // A new member is in doubt, and acknowledges nothing before it has caught up.
         final long got = 0 == roundEnd[i] ? check.progressOf(id) :

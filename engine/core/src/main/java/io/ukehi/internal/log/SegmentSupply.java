@@ -41,7 +41,7 @@ final class SegmentSupply implements AutoCloseable
     private final Storage storage;
     private final LogConfig config;
     private final NanoClock clock;
-    private final SpareSegments spares;
+    final SpareSegments spares;
     private final OneToOneConcurrentArrayQueue<LogSegment> toSeal =
         new OneToOneConcurrentArrayQueue<>(QUEUE_CAPACITY);
     private final OneToOneConcurrentArrayQueue<Sealed> sealed = new OneToOneConcurrentArrayQueue<>(QUEUE_CAPACITY);
@@ -155,7 +155,7 @@ final class SegmentSupply implements AutoCloseable
             file.close();
             workCount++;
         }
-        return workCount + sealOne(writtenTo) + deleteOne();
+        return workCount + sealOne(writtenTo) + deleteOne() + spares.shedOne();
     }
 
     /**
@@ -205,7 +205,8 @@ final class SegmentSupply implements AutoCloseable
 
     private int prepare(final int sliceLength)
     {
-        if (null != ready || (isFull && clock.nanoTime() - fullNs < FULL_RETRY_NS))
+        if (null != ready || (isFull && clock.nanoTime() - fullNs < FULL_RETRY_NS) ||
+            null == preparing && spares.isPutOff())
         {
             return 0;
         }

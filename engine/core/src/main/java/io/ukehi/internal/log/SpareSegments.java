@@ -26,7 +26,7 @@ import java.util.ArrayDeque;
  *   ends in zeros.</li>
  * </ol>
  * The files take no more room than the log did before, and are used before new ones are created. Used by the flusher,
- * or by either thread while the flusher rests.
+ * or by either thread while the flusher rests. Any thread may call {@link #reserve} and {@link #count}.
  */
 final class SpareSegments
 {
@@ -45,6 +45,10 @@ final class SpareSegments
     private final LogConfig config;
     private final int capacity;
     private final ArrayDeque<String> names = new ArrayDeque<>(MAX_COUNT);
+    private volatile int count;
+    private volatile long leastReserved;
+    private volatile long mostReserved;
+    private volatile boolean isShort;
 
     SpareSegments(final Storage storage, final LogConfig config)
     {
@@ -83,6 +87,7 @@ final class SpareSegments
         {
             storage.rename(name, PREFIX + name);
             names.add(PREFIX + name);
+            count = names.size();
             return true;
         }
         catch (final StorageFullException ex)
@@ -92,12 +97,51 @@ final class SpareSegments
         }
     }
 
+    int count()
+    {
+        return count;
+    }
+
+    /** As {@link SegmentedLog#reserve}. Returns whether the flusher has new work. */
+    boolean reserve(final long least, final long most, final boolean isShortNow)
+    {
+        final boolean mayHaveWaited = 0 == leastReserved && 0 != mostReserved;
+        leastReserved = least;
+        mostReserved = most;
+        isShort = isShortNow;
+        return mayHaveWaited || isShortNow && count > 0;
+    }
+
+    /** Whether the next file has to wait until the length of the next snapshot is known. */
+    boolean isPutOff()
+    {
+        return 0 == leastReserved && 0 != mostReserved && storage.freeLength() - config.segmentLength < mostReserved;
+    }
+
+    /** Deletes a file if a snapshot needs its room. Returns work done. */
+    int shedOne()
+    {
+        if (!isShort || names.isEmpty())
+        {
+            return 0;
+        }
+        storage.delete(take());
+        storage.fsyncDirectory();
+        return 1;
+    }
+
+    private String take()
+    {
+        count = names.size() - 1;
+        return names.remove();
+    }
+
     /** The file for the next segment. Nothing of it is allocated yet. */
     StorageFile next(final String name)
     {
         while (!names.isEmpty())
         {
-            final String spare = names.remove();
+            final String spare = take();
             try
             {
                 final StorageFile file =
@@ -110,6 +154,12 @@ final class SpareSegments
                 // The spare file takes the room that a new one needs.
                 storage.delete(spare);
             }
+        }
+        final long most = mostReserved;
+        final long free = 0 == most ? Long.MAX_VALUE : storage.freeLength();
+        if (free >= leastReserved && free - config.segmentLength < most)
+        {
+            throw new StorageFullException(free + " bytes are free, and the next snapshot may need " + most, null);
         }
         return storage.create(name, config.segmentLength, config.writableMapping());
     }

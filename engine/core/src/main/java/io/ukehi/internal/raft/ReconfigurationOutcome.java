@@ -13,6 +13,9 @@ public enum ReconfigurationOutcome
     /** A new voter's build does not know the state machine version in force. It stays a learner. */
     NEWCOMER_LACKS_VERSION,
 
+    /** A new voter has less memory or disk than the cluster uses. It stays a learner. */
+    NEWCOMER_TOO_SMALL,
+
     /** Most of the new voters may have lost acknowledged entries. New members stay learners. */
     QUORUM_IN_DOUBT,
 

@@ -52,6 +52,9 @@ final class Retention
     private boolean isRunningOut;
     private boolean isApplyingFirst;
     private long lastAppliedIndex;
+    /** The free bytes and those of this group's files, at the look with the most of both since the last poll. */
+    private long bestFreeLength;
+    private long bestOwnLength;
     /** Free bytes of the disk at the last look. */
     long freeLength = Long.MAX_VALUE;
     /** Null if the member has no archive. */
@@ -81,6 +84,27 @@ final class Retention
     boolean needsSnapshot()
     {
         return isShortOfSpace && !isApplyingFirst && 0 == staleLooks;
+    }
+
+    /** The most bytes that the disk had for this one of its groups since the last call; 0 if that is not known. */
+    long pollSpace(final int groups)
+    {
+        final long space = bestOwnLength + bestFreeLength / groups;
+        bestOwnLength = 0;
+        bestFreeLength = 0;
+        return space;
+    }
+
+    /** A member with a full disk is out of service. The limits of the others need not follow it down. */
+    private void noteSpace()
+    {
+        final long ownLength = log.diskLength() + store.diskLength();
+        if (Long.MAX_VALUE != freeLength && 0 == staleLooks && freeLength >= policy.segmentLength() &&
+            ownLength + freeLength > bestOwnLength + bestFreeLength)
+        {
+            bestOwnLength = ownLength;
+            bestFreeLength = freeLength;
+        }
     }
 
     /** Whether so little is free that the next snapshot cannot wait for those of other members. */
@@ -137,6 +161,7 @@ final class Retention
 
         final boolean isFreeing = store.isRemoving() || STALE_LOOKS == staleLooks && log.isPurging();
         staleLooks = isFreeing ? STALE_LOOKS : Math.max(0, staleLooks - 1);
+        noteSpace();
         isShortOfSpace = isTight && (isShortOfSpace || log.isFull() || !isCalm || 0 == staleLooks);
         isRunningOut = isShortOfSpace && (log.isFull() || room < 1.25 * stateLength);
         if (mayRemove)

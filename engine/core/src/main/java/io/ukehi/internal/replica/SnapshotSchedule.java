@@ -40,7 +40,7 @@ final class SnapshotSchedule
     static final int MAX_INTERVALS = 3;
     private static final int SHORT_STEP_ENTRIES = 16;
     /** A snapshot after fewer segments than this may free none. */
-    private static final int MIN_FREED_SEGMENTS = 2;
+    static final int MIN_FREED_SEGMENTS = 2;
 
     /** Election timeouts for which a leader with a damaged snapshot waits for a commit. */
     private static final int COMMIT_TIMEOUTS = 20;
@@ -62,9 +62,12 @@ final class SnapshotSchedule
     boolean isAtOwnTime;
     boolean isShortOfSpace;
     boolean isBehind;
+    /** Whether no further log can come, and whether the next snapshot is much shorter than the last one then. */
+    boolean isLogFull;
+    boolean hasShrunk;
     /** Expected length of the next snapshot. */
     long stateLength;
-    /** What the state machine counts. Unlike {@link #stateLength}, it can fall below the last snapshot's length. */
+    /** What the state machine and the engine count. It can fall below the last snapshot's length. */
     long stateSize;
     private long begunSize;
     long freeLength = Long.MAX_VALUE;
@@ -163,11 +166,13 @@ final class SnapshotSchedule
     {
         // The snapshot needs room, and so does the log that accrues while it is written.
         final long spare = Math.clamp(freeLength - stateLength - stateLength / 4, stateLength / 16, stateLength / 2);
+        final long wanted =
+            isLogFull ? policy.segmentLength() : Math.max(MIN_FREED_SEGMENTS * policy.segmentLength(), spare);
         // The entries before a failed attempt are still in the log. Further ones may never come, or take the new room.
-        final boolean isRepeated = isUnfinished && !hasFailed;
+        final boolean isRepeated = (isUnfinished || hasShrunk) && !hasFailed;
         // An attempt that cannot fit would take the last free byte from the log, and from other programs.
         final boolean isDue = isShortOfSpace && freeLength - Math.max(0, stateSize) > failedSurplus &&
-            (isRepeated || appliedBytes - lastBytes >= Math.max(MIN_FREED_SEGMENTS * policy.segmentLength(), spare));
+            (isRepeated || appliedBytes - lastBytes >= wanted);
         // A member that has waited for room catches up quickly, and its log could take all of it.
         return isDue || hasNewRoom();
     }

@@ -74,7 +74,8 @@ public final class SnapshotOutput implements SnapshotJob
     private final ContentCrc writtenCrc = new ContentCrc();
     /** The part that is being written; null between two parts. */
     private SnapshotPart part;
-    private int writtenChunks;
+    /** The duty cycle reads it too. */
+    private volatile int writtenChunks;
 
     /**
      * @param offer of the leader that sends the snapshot; null if it is taken here.
@@ -134,6 +135,12 @@ public final class SnapshotOutput implements SnapshotJob
     public int nextChunk()
     {
         return nextChunk;
+    }
+
+    /** Bytes that have their room on the disk. */
+    public long writtenLength()
+    {
+        return (long)writtenChunks * chunkLength;
     }
 
     /** The first chunk for which there is no room yet. */

@@ -285,6 +285,17 @@ public final class SnapshotStore
         return worker.freeLength();
     }
 
+    /** Bytes of all snapshots, also of one that is being written. */
+    public long diskLength()
+    {
+        long length = null == output ? 0 : output.writtenLength();
+        for (int i = 0; i < snapshots.size(); i++)
+        {
+            length += snapshots.get(i).contentLength();
+        }
+        return length;
+    }
+
     /** Index of the snapshot before the newest; 0 if there is none. */
     public long previousIndex()
     {

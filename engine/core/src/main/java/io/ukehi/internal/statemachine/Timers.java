@@ -26,7 +26,7 @@ public final class Timers
     public static final int MAX_HEAP_LENGTH = 4 * PairSet.MAX_PAIR_LENGTH;
 
     /** Bytes of a timer in a snapshot. */
-    static final int ENCODED_LENGTH = 2 * Long.BYTES;
+    public static final int ENCODED_LENGTH = 2 * Long.BYTES;
 
     private final PairSet byDeadline = new PairSet();
     private final PairSet byId = new PairSet();

@@ -1,6 +1,7 @@
 package io.ukehi.internal.storage;
 
 import io.ukehi.internal.assertion.Invariant;
+import io.ukehi.log.StorageFullException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -109,34 +110,53 @@ final class LoadedFile extends ChannelFile
 
     private void load()
     {
-        unreadableLength = 0;
-        unreadablePages.clear();
-        if (null == pool || length <= SLICE_LENGTH)
-        {
-            final ByteBuffer direct = ByteBuffer.allocateDirect(length);
-            buffer.wrap(direct);
-            view = direct.duplicate();
-            read(0, view);
-        }
-        else
+        if (null != pool && length > SLICE_LENGTH)
         {
             try
             {
-                memory = pool.take(length);
+                loadIntoPool();
+                return;
             }
-            catch (final IOException ex)
+            catch (final StorageFullException ignore)
             {
-                throw FileStorage.failure("allocate memory for", path, ex);
-            }
-            memory.wrap(buffer);
-            view = memory.view();
-            for (int at = 0; at < length; at += SLICE_LENGTH)
-            {
-                final int end = (int)Math.min(length, (long)at + SLICE_LENGTH);
-                memory.reach(end);
-                read(at, view.limit(end).position(at));
+                // That memory needs a file, and on tmpfs also room. A member must start on a full disk.
+                CloseHelper.close(memory);
+                memory = null;
+                buffer.wrap(0, 0);
             }
         }
+        forgetUnreadable();
+        final ByteBuffer direct = ByteBuffer.allocateDirect(length);
+        buffer.wrap(direct);
+        view = direct.duplicate();
+        read(0, view);
+    }
+
+    private void loadIntoPool()
+    {
+        forgetUnreadable();
+        try
+        {
+            memory = pool.take(length);
+        }
+        catch (final IOException ex)
+        {
+            throw FileStorage.failure("allocate memory for", path, ex);
+        }
+        memory.wrap(buffer);
+        view = memory.view();
+        for (int at = 0; at < length; at += SLICE_LENGTH)
+        {
+            final int end = (int)Math.min(length, (long)at + SLICE_LENGTH);
+            memory.reach(end);
+            read(at, view.limit(end).position(at));
+        }
+    }
+
+    private void forgetUnreadable()
+    {
+        unreadableLength = 0;
+        unreadablePages.clear();
     }
 
     @Override

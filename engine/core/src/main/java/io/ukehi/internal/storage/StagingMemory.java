@@ -120,10 +120,28 @@ final class StagingMemory implements AutoCloseable
     {
         if (touchedTo < to)
         {
-            ChannelFile.writeZeros(channel, needsRoom ? touchedTo : to - 1, to, ChannelFile.MAX_ZEROS, path);
+            grow(to);
             touchedTo = to;
         }
         buffer.setMemory(from, to - from, (byte)0);
+    }
+
+    private void grow(final int length)
+    {
+        if (needsRoom)
+        {
+            ChannelFile.writeZeros(channel, touchedTo, length, ChannelFile.MAX_ZEROS, path);
+            return;
+        }
+        try
+        {
+            // A mapping is a channel's only way to lengthen a file without a block, which a full disk would lack.
+            BufferUtil.free(channel.map(MapMode.PRIVATE, length - 1, 1));
+        }
+        catch (final IOException ex)
+        {
+            throw FileStorage.failure("lengthen", path, ex);
+        }
     }
 
     @Override

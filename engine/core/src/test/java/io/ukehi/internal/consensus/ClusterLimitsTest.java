@@ -1,5 +1,10 @@
 package io.ukehi.internal.consensus;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.ukehi.internal.raft.ClusterVersion;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.InMemoryCluster;
@@ -8,10 +13,6 @@ import io.ukehi.internal.raft.KeyTerms;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** What the members agree on: node 1 leads three. */
 class ClusterLimitsTest
@@ -64,7 +65,7 @@ class ClusterLimitsTest
     }
 
     @Test
-    void shouldKeepALimitThatAnyMemberHasRoomFor()
+    void shouldKeepALimitThatAnyMemberHasRoomForWhileTheUseDoesNotFit()
     {
         lead(500);
         introduce(2, 1, 300);
@@ -75,6 +76,22 @@ class ClusterLimitsTest
         assertEquals(300, agree(), "member 2 is told, the others go on");
         introduce(2, 1, 450);
         assertEquals(400, agree(), "all have more");
+    }
+
+    @Test
+    void shouldLowerALimitAsFarAsTheUseFitsEvenWithoutAWordOfOneMember()
+    {
+        solo.config.configuration = Configuration.ofVoters(1, 2, 3).withIdentity(IDENTITY).withStateLimit(500);
+        lead(500);
+        solo.raft.limitUse(limit -> 250);
+        introduce(2, 1, 300);
+        solo.lead();
+        assertEquals(300, agree());
+        assertNull(solo.raft.lackOf(2));
+
+        introduce(3, 1, 200);
+        assertEquals(300, agree());
+        assertTrue(solo.raft.lackOf(3).contains("of state"));
     }
 
     private void leadWithHeap(final int timerCapacity, final long replyCapacity)

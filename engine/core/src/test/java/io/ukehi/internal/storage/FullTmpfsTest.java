@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ukehi.log.StorageFullException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +42,24 @@ class FullTmpfsTest
             }
             assertEquals(0, exitCodeOf("mount", "-o", "remount,size=4m", mount.toString()));
             allocate(file);
+        }
+        finally
+        {
+            exitCodeOf("umount", "-l", mount.toString());
+        }
+    }
+
+    @Test
+    void shouldReadALongFileWithoutAnyRoom() throws Exception
+    {
+        assumeTrue(0 == exitCodeOf("mount", "-t", "tmpfs", "-o", "size=4m", "tmpfs", mount.toString()), "cannot mount");
+        try (FileStorage storage = FileStorage.open(mount))
+        {
+            Files.writeString(mount.resolve("a"), "x".repeat((int)storage.freeLength()));
+            try (StorageFile file = storage.open("a", Storage.Mapping.READ_ONLY))
+            {
+                assertEquals('x', file.buffer().getByte(file.length() - 1));
+            }
         }
         finally
         {

@@ -53,12 +53,13 @@ final class HttpStatus
      * @param certificate what it says about its certificate; null without security, and for 0.3.0 or before.
      * @param clockOffsetSeconds how far the members' clocks are ahead of cluster time; 0 for 0.5.0 or before.
      * @param keys what it says about its request keys; null if it has none, and for 0.5.0 or before.
+     * @param tooSmall what it lacks for the cluster's data; null if it lacks nothing, and for 0.6.0 or before.
      * @param certificateEnd when that certificate or one of its issuers expires, in ISO 8601; null in the same cases.
      */
     record Answer(
         InetSocketAddress address, String prefix, int groupId, int groupCount, MemberStatus status, boolean isDiskFull,
         long leaderCommitIndex, String plain, String certificate, String certificateEnd, boolean isCertificateRefused,
-        ArchiveStatus archive, double clockOffsetSeconds, String keys)
+        ArchiveStatus archive, double clockOffsetSeconds, String keys, String tooSmall)
     {
     }
 
@@ -116,7 +117,8 @@ final class HttpStatus
                 status.values.optBoolean("isDiskFull"), status.values.optLong("leaderCommitIndex"), status.plain(),
                 status.values.optString("certificate", null), status.values.optString("certificateEnd", null),
                 status.values.optBoolean("isCertificateRefused"), ArchiveStatus.of(status.values),
-                status.values.optDouble("clockOffsetSeconds", 0), keysOf(status.values));
+                status.values.optDouble("clockOffsetSeconds", 0), keysOf(status.values),
+                status.values.optString("tooSmall", null));
         }
         catch (final IOException | RuntimeException ignore)
         {

@@ -12,6 +12,7 @@ import io.ukehi.internal.cli.common.ClusterOptions;
 import io.ukehi.internal.cli.common.Output;
 import io.ukehi.internal.cli.offline.ReaddressCommand;
 import io.ukehi.internal.settings.NodeAddress;
+import io.ukehi.raft.AdminOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,8 +29,8 @@ import picocli.CommandLine.Parameters;
     name = "members",
     description = "Prints the members that the leader knows. The subcommands change them while the cluster " +
         "runs, and wait until the change is committed. They show how a new voter catches up. Exit code 1 if " +
-        "the change fails or times out; it may then still happen. While the leader hears a new voter, the command " +
-        "waits beyond the timeout, until the leader gives up.",
+        "the change fails or times out; it may then still happen. The command waits for a starting node until the " +
+        "timeout. While the leader hears a new voter, the command waits beyond the timeout, until the leader gives up.",
     subcommands = {
         MembersCommand.Add.class, MembersCommand.Remove.class, MembersCommand.Replace.class,
         MembersCommand.Promote.class, ReaddressCommand.class,
@@ -89,7 +90,7 @@ final class MembersCommand extends ClusterCommand
 
     /**
      * Repeats the request for a new voter as long as that voter makes progress. The leader goes on sending to it
-     * between the requests.
+     * between the requests. It soon gives up on a silent node, which may only be starting.
      *
      * @param request takes a timeout.
      */
@@ -97,15 +98,27 @@ final class MembersCommand extends ClusterCommand
         final UkehiClient client, final Duration timeout, final int id, final Function<Duration, AdminAnswer> request)
     {
         final Progress progress = new Progress(timeout.toNanos());
+        final long deadlineNs = System.nanoTime() + timeout.toNanos();
+        AdminAnswer silence = null;
         while (true)
         {
             try
             {
-                return request.apply(timeout.compareTo(Progress.INTERVAL) < 0 ? timeout : Progress.INTERVAL);
+                final AdminAnswer answer =
+                    request.apply(timeout.compareTo(Progress.INTERVAL) < 0 ? timeout : Progress.INTERVAL);
+                if (!isSilent(answer) || System.nanoTime() - deadlineNs >= 0)
+                {
+                    return answer;
+                }
+                silence = answer;
             }
             catch (final ClientTimeoutException ex)
             {
                 final boolean hasLeader = look(client, id, progress);
+                if (progress.hasStalled() && hasLeader && null != silence)
+                {
+                    return silence;
+                }
                 if (progress.hasStalled())
                 {
                     throw !hasLeader || progress.state().isEmpty() ? ex : new IllegalStateException(progress.state() +
@@ -113,6 +126,12 @@ final class MembersCommand extends ClusterCommand
                 }
             }
         }
+    }
+
+    /** Only the text tells this refusal from those that a repetition cannot change. */
+    private static boolean isSilent(final AdminAnswer answer)
+    {
+        return AdminOutcome.NOT_CAUGHT_UP == answer.outcome() && answer.text().contains("was silent");
     }
 
     /** Finds out how far a new voter is. Returns whether a leader has answered. */

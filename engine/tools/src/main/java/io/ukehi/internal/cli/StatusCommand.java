@@ -33,6 +33,7 @@ import picocli.CommandLine.Option;
         "Prints the status of each member and the last check that it has passed, in each group if there are " +
             "several. Exit code 1 if there is no leader, a member does not answer or its certificate has expired, a " +
             "voter has long been cut off or has lost its data, a listed node was never added or has been removed, " +
+            "a member says over HTTP that it is too small for the cluster's data, " +
             "the members' states differ, a member waits at a failed entry, or members belong to different clusters, " +
             "or to another one than ukehi.client.cluster.identity names.",
         "If the cluster has request keys and the command reaches the leader's HTTP port, it also prints how many " +
@@ -103,6 +104,7 @@ final class StatusCommand extends ClusterCommand
     private boolean isGood(final List<StatusSource.Group> groups)
     {
         return groups.stream().allMatch(group -> !group.isForeign() && !group.isAnyLockedOut() &&
+            group.answers().stream().allMatch(answer -> null == answer.tooSmall()) &&
             group.outsiders().isEmpty() && isHealthy(group.status()) && (null == waitSeconds || isWhole(group)));
     }
 
@@ -172,6 +174,7 @@ final class StatusCommand extends ClusterCommand
             if (answer.status().nodeId() == member.nodeId())
             {
                 object.put("clockOffsetSeconds", answer.clockOffsetSeconds());
+                object.computeIfAbsent("tooSmall", name -> answer.tooSmall());
             }
             if (answer.status().nodeId() == member.nodeId() && null != answer.archive())
             {

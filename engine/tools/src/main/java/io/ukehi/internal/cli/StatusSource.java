@@ -55,6 +55,7 @@ final class StatusSource implements AutoCloseable
         {
             return answers.stream().flatMap(answer -> Stream.of(
                 answer.isDiskFull() ? "has a full disk: make room for its data directory" : null, answer.plain(),
+                null == answer.tooSmall() ? null : "is too small: it " + answer.tooSmall(),
                 answer.certificate(), null == answer.archive() ? null : answer.archive().note(),
                 answer.status().nodeId() == status.leaderId() ? answer.keys() : null,
                 answer.status().nodeId() != status.leaderId() || Math.abs(answer.clockOffsetSeconds()) < 1 ? null :

@@ -22,7 +22,8 @@ public record TcpLimits(int connections)
     /** The port's own, the JDK's dispatcher and its two timers, and the one that ends slow requests. */
     private static final int FIXED_HTTP_THREADS = 5;
 
-    static TcpLimits of(final long threads, final long descriptors)
+    /** For a process with these limits. */
+    public static TcpLimits of(final long threads, final long descriptors)
     {
         TcpLimits limits = new TcpLimits(MAX_CONNECTIONS);
         while (limits.connections > MIN_CONNECTIONS &&

@@ -1,0 +1,211 @@
+package io.ukehi.internal.replica;
+
+import io.ukehi.internal.consensus.LimitUse;
+import io.ukehi.internal.consensus.Raft;
+import io.ukehi.internal.consensus.RaftConfig;
+import io.ukehi.internal.consensus.SharedLimit;
+import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.statemachine.CommandApplier;
+import io.ukehi.internal.statemachine.Timers;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Decides which capacities a member tells the others. They begin as its {@link Plan} says, and change for two reasons:
+ * <ul>
+ *   <li>A plan is cautious. If a higher limit is in force and the cluster uses more than half of the planned amount,
+ *   the member offers twice that use, as far as its memory and disk can hold it. So a new plan does not make a cluster
+ *   refuse what fits.</li>
+ *   <li>Other files may share the disk. The capacity for request keys follows the space that these leave, because only
+ *   entries remove expired keys, and a disk that is full of keys could take no entry.</li>
+ * </ul>
+ * Duty-cycle thread; allocates only when a capacity changes.
+ */
+public final class MemberRoom implements LimitUse
+{
+    /** The free space is measured late, so the greatest space of such a period counts. */
+    private static final long PERIOD_NS = 500_000_000L;
+
+    /**
+     * What a member's machine has room for.
+     *
+     * @param planned        fits memory and disk with all amounts at once.
+     * @param most           the greatest amounts that the memory and the settings allow.
+     * @param snapshotLength the longest snapshot that the disk allows.
+     * @param groups         that share the disk.
+     * @param reserved       the bytes that all of these keep free for their next snapshots.
+     */
+    public record Plan(Room planned, Room most, long snapshotLength, int groups, AtomicLong reserved)
+    {
+    }
+
+    private final RaftConfig config;
+    private final Raft raft;
+    private final CommandApplier applier;
+    private final ReplicaSnapshots snapshots;
+    private final CatchUp catchUp;
+    private final long segmentLength;
+    /** Null if the capacities are fixed. */
+    private Plan plan;
+    /** The capacity for keys is the lower of these two. */
+    private long keysByPlan;
+    private long keysBySpace = Long.MAX_VALUE;
+    /** By the plan, or by the space that was seen, which is more for the largest of several groups. */
+    private long longestSnapshot;
+    private long lookedNs;
+    private boolean wasKnown;
+
+    MemberRoom(
+        final RaftConfig config,
+        final Raft raft,
+        final CommandApplier applier,
+        final ReplicaSnapshots snapshots,
+        final CatchUp catchUp,
+        final long segmentLength)
+    {
+        this.config = config;
+        this.raft = raft;
+        this.applier = applier;
+        this.snapshots = snapshots;
+        this.catchUp = catchUp;
+        this.segmentLength = segmentLength;
+    }
+
+    /** Sets the capacities, before the replica starts. */
+    public void plan(final Plan ofMachine)
+    {
+        plan = ofMachine;
+        keysByPlan = plan.planned.keys();
+        longestSnapshot = plan.snapshotLength;
+        snapshots.reserve.ofAllGroups = plan.reserved;
+        SharedLimit.ALL.forEach(limit -> limit.setCapacity(config, plan.planned.of(limit)));
+    }
+
+    /** Called before the member tells the others that it is up to date, because a leader then trusts its capacities. */
+    void onCycle(final long nowNs)
+    {
+        final boolean isKnown = isKnown();
+        if (catchUp.isUpToDate() && !snapshots.isLoading() && (!wasKnown || nowNs - lookedNs >= PERIOD_NS))
+        {
+            look(wasKnown);
+            lookedNs = nowNs;
+        }
+        if (Long.MAX_VALUE != keysBySpace && catchUp.entries() > 0 && snapshots.retention.freeLength < segmentLength)
+        {
+            // The others go on without this member, so its full disk must not make them refuse keys.
+            keysBySpace = Long.MAX_VALUE;
+            SharedLimit.KEYS.setCapacity(config, keysByPlan);
+        }
+        wasKnown = isKnown;
+    }
+
+    private void look(final boolean isPeriodOver)
+    {
+        if (null != plan)
+        {
+            final long space = snapshots.retention.pollSpace(plan.groups);
+            longestSnapshot = Math.max(longestSnapshot, Room.snapshotLengthFor(space, segmentLength));
+            followSpace(isPeriodOver ? space : 0);
+        }
+        final Configuration agreed = raft.configuration();
+        for (int i = 0; i < SharedLimit.ALL.size(); i++)
+        {
+            final SharedLimit limit = SharedLimit.ALL.get(i);
+            final long before = limit.capacityOf(config);
+            final long capacity = null == plan ? before : capacity(limit, agreed);
+            if (capacity != before)
+            {
+                limit.setCapacity(config, capacity);
+            }
+            if (capacity != before || capacity < limit.of(agreed))
+            {
+                raft.reviewLimits(capacity != before);
+            }
+        }
+    }
+
+    private long capacity(final SharedLimit limit, final Configuration agreed)
+    {
+        final long wanted = limit.isSetIn(agreed) ? Math.min(limit.of(agreed), 2 * needed(limit)) : 0;
+        final long offered = Math.min(Math.min(wanted, plan.most.of(limit)), leftFor(limit, longestSnapshot));
+        if (SharedLimit.KEYS != limit)
+        {
+            return Math.max(limit.capacityOf(config), offered);
+        }
+        keysByPlan = Math.max(keysByPlan, offered);
+        return Math.min(keysByPlan, keysBySpace);
+    }
+
+    /** Each change costs an entry, so the capacity keeps a distance from what fits. */
+    private void followSpace(final long space)
+    {
+        if (space > 0)
+        {
+            final long length = Room.snapshotLengthFor(space, segmentLength);
+            final long fitting = Math.max(Math.max(segmentLength, length / 8), leftFor(SharedLimit.KEYS, length));
+            if (fitting < Math.min(keysByPlan, keysBySpace) || fitting / 2 > keysBySpace)
+            {
+                keysBySpace = Math.clamp(2 * needed(SharedLimit.KEYS), fitting / 4 * 3, fitting / 8 * 7);
+            }
+            keysBySpace = fitting / 8 * 7 >= keysByPlan ? Long.MAX_VALUE : keysBySpace;
+        }
+    }
+
+    /** How much fits into a snapshot beside the present use of the other limits. An eighth is left to the keys. */
+    private long leftFor(final SharedLimit limit, final long snapshotLength)
+    {
+        final SnapshotLength length = snapshots.length;
+        final long state = length.expected() - length.engineLength;
+        final long timers = applier.timers().encodedLength();
+        final long replies = used(SharedLimit.REPLIES);
+        final long keys = Math.max(used(SharedLimit.KEYS), snapshotLength / 8);
+        final long left = snapshotLength - state - timers - replies - keys;
+        // The state machine counts its memory, which may be far more than it writes.
+        final double sizeOfByte = Math.max(1, (double)used(SharedLimit.STATE) / Math.max(1, state));
+        return limit.choose((long)((left + state) * sizeOfByte),
+            (left + timers) / Timers.ENCODED_LENGTH, left + replies, left + keys);
+    }
+
+    /** A state machine that does not count its size may have reached its limit. */
+    private long used(final SharedLimit limit)
+    {
+        final long size = snapshots.length.stateSize;
+        return limit.choose(size >= 0 ? size : Math.min(raft.configuration().stateLimit(), Long.MAX_VALUE / 4),
+            applier.timers().count(), applier.sessions().memory().keptBytes(), applier.keys().usedBytes());
+    }
+
+    /** Commands get only fifteen sixteenths of the keys' limit, and further ones are in flight. */
+    @Override
+    public long needed(final SharedLimit limit)
+    {
+        return used(limit) + used(limit) / 15;
+    }
+
+    @Override
+    public boolean isKnown()
+    {
+        return catchUp.isUpToDate() && !snapshots.isLoading() && applier.appliedTerm() == raft.term();
+    }
+
+    /** Keys expire. Other data stays, and a cluster that has worked on small disks must not refuse all writes. */
+    @Override
+    public long floor(final SharedLimit limit)
+    {
+        return null == plan || SharedLimit.KEYS == limit ? 0 : plan.most.of(limit);
+    }
+
+    /** Says why this member is too small for its cluster; null if it is not, or does not know yet. */
+    public String lack()
+    {
+        final Configuration agreed = raft.configuration();
+        for (int i = 0; wasKnown && i < SharedLimit.ALL.size(); i++)
+        {
+            final SharedLimit limit = SharedLimit.ALL.get(i);
+            final long capacity = limit.capacityOf(config);
+            if (!SharedLimit.isEnough(capacity, limit.of(agreed)) && capacity < needed(limit))
+            {
+                return limit.describeLack(capacity, needed(limit));
+            }
+        }
+        return null;
+    }
+}

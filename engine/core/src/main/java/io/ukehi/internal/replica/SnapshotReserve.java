@@ -1,0 +1,105 @@
+package io.ukehi.internal.replica;
+
+import io.ukehi.internal.raft.RaftLog;
+import io.ukehi.internal.snapshot.SnapshotManifest;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Keeps the log from taking the room of the next snapshot. Only a snapshot frees log, so a disk without room for one
+ * would stay full for good. The log therefore counts as full a little earlier, which also makes the snapshot due.
+ * <p>
+ * That would be in vain if the snapshot cannot fit anyway. So the log goes on if less is free than a snapshot needs
+ * without its request keys, which expire. Duty-cycle thread; allocates nothing.
+ */
+final class SnapshotReserve
+{
+    /** The present segment and the prepared one take entries even when the log is full. */
+    private static final int OPEN_SEGMENTS = 2;
+
+    /** The sum of {@link #share} over the groups on this disk, each of which leaves that much free. */
+    AtomicLong ofAllGroups = new AtomicLong();
+
+    private final RaftLog log;
+    private final SnapshotLength length;
+    private final long segmentLength;
+    /** For the manifest, the note, and the rest of the last chunk. */
+    private final long overhead;
+    private long frozenLength;
+    private long frozenKeysLength;
+    /** By how much the estimate was too low at least, when the last attempt found the disk full. */
+    private long error;
+    private boolean wasFull;
+    private long share;
+
+    SnapshotReserve(final RaftLog log, final SnapshotLength length, final long segmentLength, final int chunkLength)
+    {
+        this.log = log;
+        this.length = length;
+        this.segmentLength = segmentLength;
+        overhead = 2L * SnapshotManifest.FILE_LENGTH + chunkLength;
+    }
+
+    void onBegun()
+    {
+        frozenLength = length.expected();
+        frozenKeysLength = length.keysLength;
+    }
+
+    /** @param writtenLength of a snapshot that has found the disk full; negative for any other end. */
+    void onEnded(final long writtenLength)
+    {
+        wasFull = writtenLength >= 0;
+        error = wasFull ? Math.max(0, writtenLength + segmentLength - frozenLength) : 0;
+    }
+
+    /** No snapshot would follow, or it would free no log. */
+    void release()
+    {
+        share(0);
+        log.reserve(0, 0, false);
+    }
+
+    /** The state is not known yet, but it has hardly grown by more than the log's length. */
+    void duringReplay(final long lastLength)
+    {
+        log.reserve(0, lastLength + log.diskLength(), false);
+    }
+
+    /** @param haveKeysExpired whether entries would now remove keys, so that the log may have the room of those. */
+    void beforeSnapshot(final long freeLength, final boolean haveKeysExpired)
+    {
+        final long expected = length.expected() + error;
+        final long least = expected - length.keysLength;
+        // A state of unknown size may have grown.
+        final long growth =
+            Math.clamp(length.growth(), 0, OPEN_SEGMENTS * segmentLength) + (length.stateSize < 0 ? least / 4 : 0);
+        reserve(wasFull ? least : least / 2, wasFull && haveKeysExpired ? least : expected + expected / 8 + growth,
+            freeLength);
+    }
+
+    /** @param logLength between the last snapshot and this one. */
+    void whileWriting(final long freeLength, final long writtenLength, final long logLength)
+    {
+        // The snapshot may be longer than expected, and the log must not win the race for the last bytes.
+        final long left =
+            Math.max(0, frozenLength + error - writtenLength) + Math.max(frozenLength, writtenLength) / 8;
+        // This snapshot frees only that log and the one before. The next one must fit too.
+        final long forNext = Math.max(0, length.growth() - Math.max(0, logLength - OPEN_SEGMENTS * segmentLength));
+        reserve(Math.max(0, frozenLength - frozenKeysLength - writtenLength) / 2, left + forNext, freeLength);
+    }
+
+    private void reserve(final long least, final long expected, final long freeLength)
+    {
+        final long own = expected + overhead;
+        final long most = own + share(freeLength < least ? 0 : own);
+        log.reserve(Math.max(1, least), most, freeLength < most);
+    }
+
+    /** Returns the shares of the other groups. */
+    private long share(final long bytes)
+    {
+        final long all = bytes == share ? ofAllGroups.get() : ofAllGroups.addAndGet(bytes - share);
+        share = bytes;
+        return all - bytes;
+    }
+}
