@@ -10,6 +10,7 @@ import io.ukehi.internal.cli.offline.RecoverQuorumCommand;
 import io.ukehi.internal.log.ClusterFile;
 import io.ukehi.internal.log.HardStateFile;
 import io.ukehi.internal.log.IdentityFile;
+import io.ukehi.internal.raft.Terms;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.raft.AdminOutcome;
 import io.ukehi.raft.MemberState;
@@ -200,7 +201,7 @@ class SecondSiteTest
     @Test
     void shouldLeaveOutTermsAfterTheStoredOne()
     {
-        final long term = 1 << 20;
+        final long term = Terms.at(System.currentTimeMillis()) + 1000;
         try (FileStorage storage = open(2); HardStateFile file = HardStateFile.open(storage))
         {
             file.store(term, 0);
@@ -209,7 +210,7 @@ class SecondSiteTest
         assertEquals(0, run(2, "--alone"));
         try (FileStorage storage = open(2); HardStateFile file = HardStateFile.open(storage))
         {
-            assertEquals(2 * term, file.term());
+            assertEquals(term + Terms.SKIPPED, file.term());
         }
     }
 }

@@ -117,7 +117,7 @@ final class DisasterRules
             world.archive.list("").stream().map(name -> new History(world.archive, name)).toList());
     }
 
-    /** Null if the archive has none yet. */
+    /** Null if the archive has none yet, or rightly refuses the chosen one. */
     Range anyState() throws IOException
     {
         final List<Timeline> lines = lines().stream().filter(line -> !line.recordings().isEmpty()).toList();
@@ -127,8 +127,24 @@ final class DisasterRules
         }
         final Timeline line = lines.get(world.random.nextInt(lines.size()));
         final Recording last = line.recordings().getLast();
-        return at(line,
+        final Range range = at(line,
             world.random.nextBoolean() ? last.lastIndex() : world.random.between(last.firstIndex(), last.lastIndex()));
+        try
+        {
+            stateAt(range);
+            return range;
+        }
+        catch (final StorageException refusal)
+        {
+            checkIsOfTwoLogs(refusal);
+            return null;
+        }
+    }
+
+    private void checkIsOfTwoLogs(final StorageException refusal)
+    {
+        world.check(world.isTangled && refusal.getMessage().contains("does not continue the earlier history"),
+            "no file is damaged", refusal);
     }
 
     private static Range at(final Timeline line, final long index)
@@ -152,7 +168,7 @@ final class DisasterRules
             }
             catch (final StorageException refusal)
             {
-                world.check(refusal.getMessage().contains("does not continue"), "no file is damaged", refusal);
+                checkIsOfTwoLogs(refusal);
             }
         }
         final Range any = anyState();

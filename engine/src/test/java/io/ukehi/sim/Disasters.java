@@ -41,7 +41,7 @@ final class Disasters extends SteppedCluster<DisasterMember>
     private final List<Supplier<GroupRestore>> backups = new ArrayList<>();
     private Disks olderCopy;
     /** Whether a history has entries that its own cluster has lost, or two clusters have taken turns. */
-    private boolean isTangled;
+    boolean isTangled;
 
     Disasters(final long seed)
     {

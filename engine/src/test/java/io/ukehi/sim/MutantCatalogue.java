@@ -377,13 +377,13 @@ final class MutantCatalogue
     private static void snapshotTransfer()
     {
         add(41, "a snapshot is installed over a log of another history", "internal/replica/SnapshotExchange",
-            "if (log.termAt(manifest.index()) != manifest.term())", "if (log.lastIndex() < manifest.index())");
+            "if (!current.isIn(log))", "if (log.lastIndex() < manifest.index())");
         MUTANTS.add(new Mutant("a node starts with a snapshot and a log of another history", 41,
             "internal/replica/SnapshotStart",
-            "if (index > 0 && (log.lastIndex() < index || log.termAt(index) != newest.term()))",
+            "if (index > 0 && !isIn(newest, log))",
             "if (index > 0 && log.lastIndex() < index)").huntedBy("internal.replica.ReplicaSnapshotTest"));
         add(41, "a log that holds a snapshot's last entry is dropped", "internal/replica/SnapshotExchange",
-            "if (log.termAt(manifest.index()) != manifest.term())", "if (true)");
+            "if (!current.isIn(log))", "if (true)");
         add(43, "a transfer that makes no progress is waited for", "internal/consensus/SnapshotSender",
             "if (state.nowNs() - progressNs > stallNs())", "if (false)");
         add(44, "a snapshot is installed that is older than the state", "internal/consensus/SnapshotReceiver",

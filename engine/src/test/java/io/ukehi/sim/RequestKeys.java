@@ -136,9 +136,10 @@ final class RequestKeys
         {
             for (final int id : now.members())
             {
-                // An operator may add a member that does not exist.
+                // An operator may add a member that does not exist. A limit may fall for one member while a smaller
+                // one is absent, or has no room for the use.
                 Violation.check(id >= most.length || !agreed.isMember(id) && Configuration.NONE != agreed ||
-                    isWithin(now.keys().limit(), agreed.keys().limit(), most[id].limit()) &&
+                    now.keys().limit() <= Math.max(agreed.keys().limit(), most[id].limit()) &&
                     isWithin(now.keys().retentionNs(), agreed.keys().retentionNs(), most[id].retentionNs()),
                     "new terms for keys ask no member for more than it has offered", id, index);
             }

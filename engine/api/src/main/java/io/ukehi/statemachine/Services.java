@@ -82,8 +82,8 @@ public interface Services
      * <p>
      * By default a member computes its capacity from its heap, at 200 bytes a timer: about 550,000 timers with
      * {@code -Xmx512m}. The limit begins as the lowest capacity of all members, once a leader has heard from each of
-     * them. It rises when all members can hold more, and falls when no member can hold that many. A member whose
-     * capacity is below the limit reports that.
+     * them. It rises when all members can hold more, and falls to a member's capacity when the pending timers fit that,
+     * or when no member can hold that many. A member whose capacity is below the limit reports that.
      *
      * @return 1 or more; {@link #MAX_TIMERS} until the members have agreed.
      */

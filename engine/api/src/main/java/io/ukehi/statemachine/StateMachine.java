@@ -82,7 +82,8 @@ public interface StateMachine
      * The current size of the state in bytes, counted as in {@link #stateCapacity()}. The node shows it in its status
      * and its metrics. It asks in each duty cycle, so return a number that you keep up to date.
      *
-     * @return 0 or more; -1 for a state machine that does not measure its size.
+     * @return 0 or more; -1 for a state machine that does not measure its size. Such a state counts as full, so a
+     *         member with less capacity cannot become a voter.
      */
     default long stateSize()
     {

@@ -167,7 +167,7 @@ final class ClusterReporter implements ClusterListener
     {
         report.accept("member " + memberId + " has room for " + mebibytes(capacity) +
             " of state, and its group may hold " + mebibytes(stateLimit) +
-            ": the member stops when it runs out of memory. Give it as much as the others have " +
+            ": the member may run out of memory or disk. Give it as much as the others have " +
             "(-XX:MaxDirectMemorySize, or -Xmx where that is not set)" + FALLS);
     }
 
@@ -198,6 +198,10 @@ final class ClusterReporter implements ClusterListener
     @Override
     public void onLittleKeyMemory(final long capacity, final long keyLimit)
     {
+        if (SharedLimit.isEnough(capacity, keyLimit))
+        {
+            return;
+        }
         report.accept("member " + memberId + " has planned for " + mebibytes(capacity) + " of request keys, and its " +
             "group may keep " + mebibytes(keyLimit) + ": the member may take more memory than it has planned. Give " +
             "all members the same " + NodeContext.KEYS_LIMIT_PROP_NAME + FALLS);

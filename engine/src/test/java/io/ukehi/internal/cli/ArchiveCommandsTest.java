@@ -422,8 +422,8 @@ class ArchiveCommandsTest
     void shouldRefuseTheTimeOfTheCrashAfterARestoreAndSayWhatLatestLeavesOut() throws Exception
     {
         launch("first", 1, context -> context);
-        final long placed = put(0, "order", "placed");
-        put(0, "order", "paid");
+        final long placed = put(0, "a", "placed");
+        put(0, "a", "paid");
         close();
         final String crash = pause();
         assertEquals(0, restore("second", "--to", Long.toString(placed)), () -> printed);

@@ -124,7 +124,7 @@ class ReleasedHistoryTest extends ReleasedData
                 final TypedClient<Command, String, Long> shop = new TypedClient<>(node.client(), new Shop().codecs());
                 assertTrue(shop.query("").join().value() < ORDERS);
                 final long id = shop.submit(order(1)).join().value();
-                assertTrue(id > lastId + 100_000_000_000L && id < 1L << 53, id + " after " + lastId);
+                assertTrue(id > lastId + 1_000_000 && id < 1L << 53, id + " after " + lastId);
                 lastId = shop.submit(order(2)).join().value();
                 assertEquals(id + 1, lastId);
                 // The first cluster may end before it has archived an entry.

@@ -124,7 +124,7 @@ public final class HistoryTree
         }
         else
         {
-            if (null != last)
+            if (null != last && parent.index() > 0)
             {
                 // The recording must not grow, because the old members may still archive undone entries.
                 recordings.add(last.lastIndex() <= parent.index() ?
@@ -132,8 +132,8 @@ public final class HistoryTree
             }
             if (null != last && !own.recordings().isEmpty())
             {
-                gaps.add("the entries after " + recordings.getLast().lastIndex() + " are missing, up to the first " +
-                    "snapshot of " + own.name());
+                gaps.add("the entries after " + Math.min(last.lastIndex(), parent.index()) + " are missing, up to " +
+                    "the first snapshot of " + own.name());
             }
             recordings.addAll(own.recordings());
         }

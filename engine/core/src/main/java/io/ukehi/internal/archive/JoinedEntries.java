@@ -13,6 +13,7 @@ final class JoinedEntries implements Entries
     private final Recording.Start junction;
     /** The entries of the earlier history that are still to be read. */
     private long left;
+    private boolean isOtherLog;
 
     JoinedEntries(final Recording.Start start, final Recording.Start junction)
     {
@@ -25,6 +26,12 @@ final class JoinedEntries implements Entries
     @Override
     public boolean next(final LogCursor run)
     {
+        if (isOtherLog)
+        {
+            throw new StorageException(junction.name() + " does not continue the earlier history, whose cluster has " +
+                "lost entries and replaced them. Begin after entry " + junction.index() + ", or choose the earlier " +
+                "history with --cluster");
+        }
         if (0 == left)
         {
             return later.next(run);
@@ -37,11 +44,7 @@ final class JoinedEntries implements Entries
             {
                 last += EntryFrame.alignedLength(run.buffer(), last);
             }
-            if (EntryFrame.clusterTimeNs(run.buffer(), last) != junction.timeNs())
-            {
-                throw new StorageException(junction.name() + " does not continue the earlier history, whose cluster " +
-                    "has lost entries and replaced them. Begin after entry " + junction.index());
-            }
+            isOtherLog = EntryFrame.clusterTimeNs(run.buffer(), last) != junction.timeNs();
             final int end = last + EntryFrame.alignedLength(run.buffer(), last);
             run.wrap(run.buffer(), run.offset(), end - run.offset(), (int)left);
         }

@@ -37,8 +37,7 @@ public record LeftOut(Timeline line, long commands, long unreadCount)
     {
         final List<String> sentences = new ArrayList<>();
         by(range, lines).forEach(left -> sentences.add("this state leaves out " + left.count() + " of " +
-            left.line.name() + left.line.optionsForEnd(lines.size() > 1).map(": to reach its end, use "::concat)
-            .orElse("")));
+            left.line.name() + left.advice(range, lines.size() > 1)));
         if (sentences.isEmpty())
         {
             sentences.add("this state has all recorded commands");
@@ -48,6 +47,15 @@ public record LeftOut(Timeline line, long commands, long unreadCount)
             sentences.add("this line has lost what clients wrote between entry " + range.toIndex() + " and that time");
         }
         return sentences;
+    }
+
+    private String advice(final Range range, final boolean isOneOfSeveral)
+    {
+        final List<Recording> recordings = line.recordings();
+        final boolean isAtEnd =
+            line.name().equals(range.timeline().name()) && range.toIndex() == recordings.getLast().lastIndex();
+        return recordings.isEmpty() || isAtEnd ? ", which has a gap: \"ukehi archive\" shows what can be reached" :
+            ": to reach its end, use " + line.optionsFor(recordings.getLast().lastIndex(), isOneOfSeveral);
     }
 
     private String count()

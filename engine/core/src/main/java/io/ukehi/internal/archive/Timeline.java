@@ -2,7 +2,6 @@ package io.ukehi.internal.archive;
 
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -100,13 +99,7 @@ public record Timeline(
             " to " + lastTime(recording);
     }
 
-    /** The options with which a command reaches the last state of this line; empty if it has none. */
-    Optional<String> optionsForEnd(final boolean isOneOfSeveral)
-    {
-        return recordings.isEmpty() ? Optional.empty() :
-            Optional.of(optionsFor(recordings.getLast().lastIndex(), isOneOfSeveral));
-    }
-
+    /** The options with which a command reaches an entry of this line. */
     String optionsFor(final long index, final boolean isOneOfSeveral)
     {
         return (isOneOfSeveral && 0 != identity() ? "--cluster " + Notes.hex(identity()) + " " : "") + "--to " + index;

@@ -59,6 +59,12 @@ final class SnapshotReserve
         log.reserve(0, 0, false);
     }
 
+    /** The other groups may go on without this one. */
+    void stop()
+    {
+        share(0);
+    }
+
     /** The state is not known yet, but it has hardly grown by more than the log's length. */
     void duringReplay(final long lastLength)
     {

@@ -48,8 +48,10 @@ public record TermClock(EpochClock clock, LongConsumer pause, Consumer<String> w
         {
             return term;
         }
-        warning.accept(shown + ", which is too early for the terms in this data. The new fencing tokens and unique " +
-            "ids are above those of this data's cluster, but another restore or recovery may have the same ones");
+        final String cause = Terms.isTimed(olderTerm) ? "not all members have run Ukehi 0.7.0 or later" :
+            shown + ", which is too early for the terms in this data";
+        warning.accept(cause + ". So the new term does not follow the clock, and a later restore of older data may " +
+            "give lower or equal fencing tokens and unique ids. Take a new backup when the cluster runs");
         return knownTerm + Terms.SKIPPED;
     }
 }
