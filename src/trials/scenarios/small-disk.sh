@@ -12,7 +12,8 @@ start 1 "$(members 1)"
 await_leader "$one"
 value=$(printf '%0100000d' 1)
 for key in $(seq 120); do echo "{\"key\":\"$key\",\"value\":\"$value\"}"; done > rows.jsonl
-{ ukehi import -e "$one" < rows.jsonl && ukehi snapshot -e "$one"; } > fill.txt 2>&1 || { bad "$(cat fill.txt)"; exit; }
+{ ukehi import -e "$one" < rows.jsonl && ukehi snapshot 1 -e "$one"; } > fill.txt 2>&1 ||
+    { bad "$(cat fill.txt)"; exit; }
 stop 1 -KILL
 
 # The other program also takes the blocks that the start frees.
