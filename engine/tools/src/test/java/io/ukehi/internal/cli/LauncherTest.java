@@ -23,6 +23,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -162,6 +165,26 @@ class LauncherTest
         assertEquals(!hasLocks, Files.exists(old));
         assertEquals(hasLocks ? 1 : 2, copies().size());
         assertEnds(next);
+    }
+
+    @Test
+    @Tag("long")
+    @EnabledForJreRange(minVersion = 25)
+    @EnabledOnOs(OS.LINUX)
+    void shouldKeepMachineCodeOutOfTheCacheThatAnImageTakesToOtherCpus() throws Exception
+    {
+        final Path classes = tree.resolve("classes");
+        final Path source = Files.writeString(tree.resolve("AotTraining.java"),
+            "package io.ukehi.internal.cli; public class AotTraining { public static void main(String[] args) {} }");
+        assertEquals(0, ToolProvider.getSystemJavaCompiler().run(
+            null, null, null, "-proc:none", "-d", classes.toString(), source.toString()));
+        writeJar(classes);
+
+        assertEnds(launch(Map.of("JAVA_HOME", JDK, "UKEHI_JAVA_OPTS", "-Xlog:aot")));
+
+        // The JVM names each region of the cache that it maps.
+        final String log = Files.readString(output);
+        assertTrue(log.contains("(ReadOnly)") && !log.contains("(Code)"), log);
     }
 
     /** After a checkout, sources are newer than a jar that holds the same: a build leaves it as it is. */
