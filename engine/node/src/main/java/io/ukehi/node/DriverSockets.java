@@ -12,9 +12,6 @@ import io.ukehi.internal.aeron.version.AeronVersions;
  *     new MediaDriver.Context().threadingMode(ThreadingMode.INVOKER)));
  * InvokedDriver invoked = new InvokedDriver(driver.sharedAgentInvoker(), sockets);
  * }</pre>
- * <p>
- * Ukehi finds the sender of its own driver by reflection. With a version of Aeron in which that fails, whole cycles
- * run.
  */
 public final class DriverSockets
 {

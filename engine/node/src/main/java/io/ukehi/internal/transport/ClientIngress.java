@@ -29,6 +29,7 @@ final class ClientIngress implements AutoCloseable
     private final ManyToOneConcurrentLinkedQueue<Image> goneImages = new ManyToOneConcurrentLinkedQueue<>();
     private final ControlledFragmentHandler fragments = this::onFragment;
     private final Set<Image> rejected = new HashSet<>();
+    private final Aeron aeron;
     private final Subscription subscription;
     private FragmentReceiver receiver;
     private Throwable failure;
@@ -37,6 +38,7 @@ final class ClientIngress implements AutoCloseable
 
     ClientIngress(final Aeron aeron, final String channel, final int streamId)
     {
+        this.aeron = aeron;
         subscription = aeron.addSubscription(channel, streamId, null, goneImages::offer);
     }
 
@@ -87,7 +89,7 @@ final class ClientIngress implements AutoCloseable
         catch (final IndexOutOfBoundsException ex)
         {
             rejected.add(image);
-            CloseHelper.quietClose(() -> BrokenStreams.end(image, "invalid frames: " + ex.getMessage()));
+            CloseHelper.quietClose(() -> BrokenStreams.end(aeron, image, "invalid frames: " + ex.getMessage()));
             return 0;
         }
     }

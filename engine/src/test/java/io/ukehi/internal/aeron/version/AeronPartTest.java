@@ -66,10 +66,9 @@ class AeronPartTest
     }
 
     @Test
-    void shouldKnowTheVersionOfTheBuild()
+    void shouldTakeTheVersionOfTheBuild()
     {
-        assertDoesNotThrow(AeronVersions::checkWithCluster,
-            "run EmbeddedDriverTest and the tests of nodes with this version, and then add it to AeronVersions");
+        assertDoesNotThrow(AeronVersions::checkWithCluster);
     }
 
     @ParameterizedTest
@@ -85,8 +84,7 @@ class AeronPartTest
         final Class<?> moved = new Relocator().loadClass(AeronPart.class.getName());
         final Method find = moved.getDeclaredMethod("find");
         find.setAccessible(true);
-        // Only one of the supported versions of Aeron needs the part of Agrona, but it exists with each.
-        for (final AeronPart part : Stream.concat(Stream.of(AeronPart.AGENTS), usedParts()).toList())
+        for (final AeronPart part : usedParts().toList())
         {
             final Member found = (Member)find.invoke(moved.getEnumConstants()[part.ordinal()]);
             assertEquals(Relocator.moved(((Member)part.find()).getDeclaringClass().getName()),

@@ -93,10 +93,10 @@ class AeronVersionsTest
     }
 
     @ParameterizedTest
-    @CsvSource({"1.51.0, 1.51.1, true", "1.52.2, 1.52.2, true", "1.50.4, 1.50.4, false", "1.53.0, 1.53.0, false",
-        "1.5.1, 1.5.1, false", "1.51.0, 1.52.2, false"})
+    @CsvSource({"1.51.0, 1.51.1, true", "1.52.2, 1.52.2, true", "1.50.4, 1.50.4, false", "1.53.0, 1.53.1, true",
+        "1.100.0, 1.100.0, true", "2.0.0, 2.0.0, true", "1.6.0, 1.6.0, false", "1.51.0, 1.52.2, false"})
     @Tag("long")
-    void shouldTakeOnlyOneSupportedMinorVersion(final String client, final String driver, final boolean isTaken)
+    void shouldRefuseOnlyOldOrMixedVersions(final String client, final String driver, final boolean isTaken)
         throws IOException
     {
         defineJar(jar, "io.aeron.Aeron", client);
@@ -143,12 +143,12 @@ class AeronVersionsTest
     @Test
     void shouldRefuseAtEachStart() throws Exception
     {
-        defineJar(jar, "io.aeron.Aeron", "1.53.0");
+        defineJar(jar, "io.aeron.Aeron", "1.50.4");
         try (InputStream real = Aeron.class.getResourceAsStream("Aeron.class"))
         {
             Files.write(jar.resolve("io/aeron/Aeron.class"), real.readAllBytes());
         }
-        assertEachStartRefuses("Aeron 1.53.0");
+        assertEachStartRefuses("Aeron 1.50.4");
     }
 
     /** The contexts declare their settings before they can check anything. */

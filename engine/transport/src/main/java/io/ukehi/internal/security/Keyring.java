@@ -28,6 +28,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.agrona.ErrorHandler;
+import org.agrona.LangUtil;
 import org.agrona.collections.Hashing;
 import org.agrona.collections.Int2ObjectHashMap;
 
@@ -39,6 +40,8 @@ public final class Keyring implements AutoCloseable
 {
     /** With this system property, tests replace keys more often than every hour. */
     public static final String RENEWAL_PROP_NAME = "ukehi.key.renewal.ms";
+    /** The number of the only partner in a keyring of {@link #ofSelfTest()}. */
+    public static final long SELF = 1;
 
     private static final long MAX_KEY_AGE_NS = HOURS.toNanos(24);
     /** A key that is not the newest ends after so long without a datagram. */
@@ -114,6 +117,40 @@ public final class Keyring implements AutoCloseable
                 warn("in " + directory + ", " + validity.describe(Instant.now()));
             }
         });
+    }
+
+    private Keyring()
+    {
+        directory = null;
+        partnerLimit = 0;
+        renewalNs = Long.MAX_VALUE;
+        errors = LangUtil::rethrowUnchecked;
+        guard = null;
+        timer = new ScheduledThreadPoolExecutor(0);
+        workers = timer;
+        close();
+    }
+
+    /** Returns a keyring that opens only what it has sealed itself. It has no credentials, and exchanges no keys. */
+    public static Keyring ofSelfTest()
+    {
+        final Keyring keyring = new Keyring();
+        final Partner self = new Partner(SELF, Credentials.LOCAL_NAME, keyring.process);
+        self.identity = new ClientIdentity(self.name, ClientIdentity.Role.MEMBER);
+        final byte[] secret = new byte[DatagramKey.SECRET_LENGTH];
+        keyring.random.nextBytes(secret);
+        try
+        {
+            self.sealingKey = new DatagramKey.Sealing(keyring.chooseKeyId(), secret);
+            self.openingKeys.add(new DatagramKey.Opening(self.sealingKey.id, secret, self));
+        }
+        catch (final GeneralSecurityException ex)
+        {
+            throw new IllegalStateException("this JVM lacks AES-GCM", ex);
+        }
+        keyring.partners.put(SELF, self);
+        keyring.publishKeys();
+        return keyring;
     }
 
     /** Whether this process is a member. */

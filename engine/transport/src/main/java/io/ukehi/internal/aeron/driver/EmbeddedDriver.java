@@ -3,7 +3,7 @@ package io.ukehi.internal.aeron.driver;
 import io.aeron.Aeron;
 import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
-import io.aeron.driver.ThreadingMode;
+import io.aeron.driver.status.SystemCounterDescriptor;
 import io.ukehi.internal.aeron.DriverSettings;
 import io.ukehi.internal.aeron.NetworkException;
 import io.ukehi.internal.aeron.SharedMemory;
@@ -21,16 +21,18 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
-import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.BackoffIdleStrategy;
+import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemEpochClock;
+import org.agrona.concurrent.status.AtomicCounter;
+import org.agrona.concurrent.status.UnsafeBufferStatusIndicator;
 
 /**
  * A media driver in this process, for a node, for several groups or for a client. Either its owner invokes it, and may
- * sleep in between, or it has Aeron's own thread.
+ * sleep in between, or it has a thread of its own.
  * <p>
  * The driver resolves names and opens channels on a second thread, the executor. The executor of an invoked driver
  * sleeps until the driver has handled clients' commands, since most of them leave tasks for it. From Aeron 1.52 on,
@@ -52,7 +54,10 @@ public final class EmbeddedDriver implements AutoCloseable
     private final DriverDirectory directory;
     private final MediaDriver driver;
     private final HelperIdle executor;
-    /** Both are null if the driver has Aeron's thread. */
+    private final DriverAgents agents;
+    /** Ends the agents. For an invoked driver it is their {@link AgentInvoker}. */
+    private final AutoCloseable owner;
+    /** Both are null if the driver has its own thread. */
     private final SteadyInvoker invoker;
     private final DriverSockets invoked;
     /** Up to where the driver has handled commands, and up to where the executor has seen that. */
@@ -78,24 +83,24 @@ public final class EmbeddedDriver implements AutoCloseable
         // The executor notices the driver's end only when it looks around.
         executor = new HelperIdle(() -> isClosing ? 0 : HelperIdle.LONG_SLEEP_NS, this::hasTasks, sockets::wake);
         MediaDriver launched = null;
-        Agent sender = null;
         try
         {
-            sockets.applyTo(sockets.followRoundTrips(context))
-                .threadingMode(isInvoked ? ThreadingMode.INVOKER : ThreadingMode.SHARED)
-                .errorHandler(new BrokenStreams(context));
+            sockets.applyTo(sockets.followRoundTrips(context));
+            if (null != sockets.security && !sockets.security.isOfSelfTest())
+            {
+                SealCheck.require();
+            }
+            agents = new DriverAgents(context);
+            context.errorHandler(new BrokenStreams(context, () -> agents.conductor));
             final QueuedDriver queued = arrangeThreads(context, isInvoked, sockets, threads);
             final GroupAccess access = null == ipcGroup ? null : new GroupAccess(context, ipcGroup);
             launched = DriverLaunch.launch(context, directory, isHidden || null != access || null != sockets.security);
-            if (isInvoked)
-            {
-                sender = null == queued ?
-                    AeronInternals.senderOf(context) : queued.adapt(launched.sharedAgentInvoker().agent(), true);
-            }
+            agents.onLaunched(launched, queued);
             if (null != access)
             {
                 access.open();
             }
+            owner = start(context, isInvoked, threads);
         }
         catch (final Throwable ex)
         {
@@ -108,9 +113,33 @@ public final class EmbeddedDriver implements AutoCloseable
         }
         driver = launched;
         files = DriverFiles.map(directoryName());
-        invoker = isInvoked ? new SteadyInvoker(driver.sharedAgentInvoker(), errors(), this::onWork) : null;
-        // Without access to the sender alone, the whole driver runs for each datagram, which is only slower.
-        invoked = isInvoked ? sockets.invokedBy(invoker, null == sender ? invoker : invoker.only(sender)) : null;
+        invoker = isInvoked ? new SteadyInvoker((AgentInvoker)owner, errors(), this::onWork) : null;
+        invoked = isInvoked ? sockets.invokedBy(invoker, invoker.only(agents.sender)) : null;
+    }
+
+    private AutoCloseable start(final MediaDriver.Context context, final boolean isInvoked, final DriverThreads threads)
+    {
+        final AtomicCounter errorCount = context.systemCounters().get(SystemCounterDescriptor.ERRORS);
+        if (isInvoked)
+        {
+            final AgentInvoker started = new AgentInvoker(context.errorHandler(), errorCount, agents);
+            started.start();
+            return started;
+        }
+        final IdleStrategy idle = null != context.sharedIdleStrategy() ? context.sharedIdleStrategy() :
+            Configuration.sharedIdleStrategy(new UnsafeBufferStatusIndicator(
+                context.countersValuesBuffer(), SystemCounterDescriptor.CONTROLLABLE_IDLE_STRATEGY.id()));
+        final AgentRunner runner = new AgentRunner(idle, context.errorHandler(), errorCount, agents);
+        AgentRunner.startOnThread(runner, threads::newThread);
+        return () ->
+        {
+            runner.close();
+            // An Error ends the thread before it closes anything. With Agrona 2.4 the thread may also still run.
+            if (runner.isClosed())
+            {
+                agents.onClose();
+            }
+        };
     }
 
     /** Returns null if Aeron starts the executor itself. */
@@ -122,19 +151,13 @@ public final class EmbeddedDriver implements AutoCloseable
     {
         if (AeronInternals.hasExecutor())
         {
-            context.sharedThreadFactory(threads::newThread);
+            DriverAgents.keepDirectCalls(context);
             AeronInternals.use(AeronPart.EXECUTOR_THREADS, context, (ThreadFactory)threads::newExecutor);
             AeronInternals.use(AeronPart.EXECUTOR_IDLE, context,
                 isInvoked ? executor : new BackoffIdleStrategy(1, 1, HelperIdle.MIN_SLEEP_NS, MAX_REST_NS));
             return null;
         }
-        final QueuedDriver queued = new QueuedDriver(context, sockets, threads::newExecutor);
-        context.sharedThreadFactory(runner ->
-        {
-            queued.adapt(((AgentRunner)runner).agent(), false);
-            return threads.newThread(runner);
-        });
-        return queued;
+        return new QueuedDriver(context, sockets, threads::newExecutor);
     }
 
     /**
@@ -274,6 +297,6 @@ public final class EmbeddedDriver implements AutoCloseable
     {
         isClosing = true;
         executor.wake();
-        CloseHelper.closeAll(driver, files, directory);
+        CloseHelper.closeAll(owner, files, directory);
     }
 }

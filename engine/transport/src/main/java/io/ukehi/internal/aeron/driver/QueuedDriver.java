@@ -9,7 +9,6 @@ import io.ukehi.internal.aeron.socket.DriverSockets;
 import io.ukehi.internal.aeron.version.AeronPart;
 import io.ukehi.internal.aeron.version.AeronVersions;
 import io.ukehi.internal.thread.HelperIdle;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.locks.LockSupport;
@@ -19,11 +18,11 @@ import org.agrona.concurrent.status.AtomicCounter;
 import org.agrona.concurrent.status.CountersReader;
 
 /**
- * Makes a media driver of Aeron 1.52 fit for a duty cycle. The parts of such a driver pass commands through queues,
- * even if they share one thread.
+ * Makes a media driver of Aeron 1.52 or later fit for a duty cycle. The parts of such a driver pass commands through
+ * queues, even if they share one thread.
  * <ul>
- *   <li>Its resource agent looks up names on that thread, so a slow name server would stop a member for seconds. This
- *   class moves the agent to a second thread, like the executor of Aeron 1.51.</li>
+ *   <li>Its resource agent, which looks up names and makes files, polls for tasks. This class gives the agent a thread
+ *   that sleeps until there is one, like the executor of Aeron 1.51.</li>
  *   <li>Its conductor waits for room in a queue that only the same thread can empty. It would wait for ever when a
  *   thousand streams end at once. This class makes the queues long enough for all streams.</li>
  *   <li>The sender of 1.52.0 and 1.52.1 reports work in each cycle, so no thread would ever sleep.</li>
@@ -45,7 +44,11 @@ public final class QueuedDriver
         // A stream has more counters than it causes commands for one queue when it ends.
         final int capacity = context.counterValuesBufferLength() / CountersReader.COUNTER_LENGTH;
         tasks = new OneToOneConcurrentArrayQueue<>(capacity);
-        use(AeronPart.RESOURCE_QUEUE, context, tasks);
+        if (AeronPart.Use.RESOURCES.isPossible())
+        {
+            use(AeronPart.RESOURCE_QUEUE, context, tasks);
+            use(AeronPart.RESOURCE_THREADS, context, DriverAgents.keeping(agent -> resources = agent));
+        }
         use(AeronPart.SENDER_QUEUE, context, new OneToOneConcurrentArrayQueue<Runnable>(capacity));
         use(AeronPart.RECEIVER_QUEUE, context, new OneToOneConcurrentArrayQueue<Runnable>(capacity));
         use(AeronPart.CONDUCTOR_QUEUE, context, sockets.conductorQueue);
@@ -54,28 +57,17 @@ public final class QueuedDriver
         thread.setName("aeron-executor");
     }
 
-    /**
-     * Before the driver's first cycle: replaces parts of its agent.
-     *
-     * @param isStarted whether the agent's {@code onStart} was called already.
-     * @return the sender.
-     */
-    Agent adapt(final Agent driver, final boolean isStarted)
+    /** After the launch: returns an agent that starts, wakes and ends the second thread; null if Aeron runs its own. */
+    Agent executor()
     {
-        final List<Agent> parts = Arrays.asList((Agent[])use(AeronPart.AGENTS, driver));
-        resources = (Agent)use(AeronPart.RESOURCE_AGENT, use(AeronPart.RESOURCE_PROXY, context));
-        parts.set(parts.indexOf(resources), new ResourceWaker());
-        final int senderIndex = parts.indexOf((Agent)use(AeronPart.SENDER, use(AeronPart.SENDER_PROXY, context)));
-        if (List.of("1.52.0", "1.52.1").contains(AeronVersions.driverVersion()))
-        {
-            parts.set(senderIndex, new RestingSender(parts.get(senderIndex),
-                context.systemCounters().get(SystemCounterDescriptor.STATUS_MESSAGES_RECEIVED)));
-        }
-        if (isStarted)
-        {
-            thread.start();
-        }
-        return parts.get(senderIndex);
+        return null == resources ? null : new ResourceWaker();
+    }
+
+    /** After the launch: returns a sender that reports only real work. */
+    Agent resting(final Agent sender)
+    {
+        return !List.of("1.52.0", "1.52.1").contains(AeronVersions.driverVersion()) ? sender :
+            new RestingSender(sender, context.systemCounters().get(SystemCounterDescriptor.STATUS_MESSAGES_RECEIVED));
     }
 
     private void runResources()
@@ -125,7 +117,6 @@ public final class QueuedDriver
                 idle.wake();
                 LockSupport.parkNanos(HelperIdle.MIN_SLEEP_NS);
             }
-            resources.onClose();
         }
 
         @Override
@@ -151,12 +142,6 @@ public final class QueuedDriver
             final int work = sender.doWork();
             // The bytes that were sent are whole frames.
             return work - Math.min(1, work % FrameDescriptor.FRAME_ALIGNMENT) + (int)(statusMessages.get() - before);
-        }
-
-        @Override
-        public void onClose()
-        {
-            sender.onClose();
         }
 
         @Override

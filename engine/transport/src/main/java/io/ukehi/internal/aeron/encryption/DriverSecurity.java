@@ -8,6 +8,7 @@ import io.aeron.driver.MediaDriver;
 import io.aeron.driver.media.UdpChannel;
 import io.ukehi.internal.aeron.NetworkException;
 import io.ukehi.internal.aeron.stream.DropReason;
+import io.ukehi.internal.aeron.version.AeronPart;
 import io.ukehi.internal.security.Credentials;
 import io.ukehi.internal.security.DatagramKey;
 import io.ukehi.internal.security.KeyLink;
@@ -76,9 +77,14 @@ public final class DriverSecurity implements AutoCloseable
     public DriverSecurity(
         final String directory, final int partnerLimit, final boolean isPlainAllowed, final ErrorHandler errors)
     {
-        keyring = new Keyring(Path.of(directory), partnerLimit,
+        this(new Keyring(Path.of(directory), partnerLimit,
             TimeUnit.MILLISECONDS.toNanos(Long.getLong(Keyring.RENEWAL_PROP_NAME, TimeUnit.HOURS.toMillis(1))),
-            errors);
+            errors), isPlainAllowed);
+    }
+
+    DriverSecurity(final Keyring keyring, final boolean isPlainAllowed)
+    {
+        this.keyring = keyring;
         sealer = new Sealer(keyring, isPlainAllowed);
         if (isPlainAllowed)
         {
@@ -136,6 +142,12 @@ public final class DriverSecurity implements AutoCloseable
         return keyring.credentials();
     }
 
+    /** Whether it belongs to a {@link Wiretap}. */
+    public boolean isOfSelfTest()
+    {
+        return null == keyring.credentials();
+    }
+
     boolean isClientPort(final InetSocketAddress address)
     {
         return null != clientPort && clientPort.address().getPort() == address.getPort();
@@ -163,6 +175,11 @@ public final class DriverSecurity implements AutoCloseable
         {
             throw new IllegalArgumentException(
                 DirectBuffer.DISABLE_BOUNDS_CHECKS_PROP_NAME + " would let a client crash a member: remove it");
+        }
+        if (keyring.isMember())
+        {
+            // Otherwise a client of any role could stop the member with invalid frames.
+            AeronPart.Use.END_STREAM.require();
         }
         // No datagram gets longer than without security.
         context.mtuLength(context.mtuLength() - DatagramKey.OVERHEAD);

@@ -207,6 +207,18 @@ public final class ReceiveEndpoint extends ReceiveChannelEndpoint
     }
 
     /**
+     * Aeron asks this for a whole read, and from 1.53 on it refuses data of an unaligned length. But the kernel may
+     * have joined data with a SETUP or a measurement. {@link #dispatch} checks each of them by itself.
+     */
+    @Override
+    public boolean isValidFrame(final UnsafeBuffer buffer, final int length)
+    {
+        final boolean isData = length > DataHeaderFlyweight.HEADER_LENGTH &&
+            FrameDescriptor.frameType(buffer, 0) <= HeaderFlyweight.HDR_TYPE_DATA;
+        return super.isValidFrame(buffer, isData ? length & -FrameDescriptor.FRAME_ALIGNMENT : length);
+    }
+
+    /**
      * Receiver's thread, for a datagram that its cycle has read. The buffer is free after the datagram was dispatched.
      */
     @Override
@@ -389,7 +401,7 @@ public final class ReceiveEndpoint extends ReceiveChannelEndpoint
             // Anybody on the network path can join sealed datagrams.
             runLength = isJoining || null != sealed ? ContiguousFrames.length(buffer, at, length) : length;
             run.wrap(buffer, at, runLength);
-            if (runLength < leastLength(run, runLength) || !isValidFrame(run, runLength) ||
+            if (runLength < leastLength(run, runLength) || !super.isValidFrame(run, runLength) ||
                 null != sealed && !sealed.admit(run, clock.nanoTime()))
             {
                 continue;

@@ -1,15 +1,20 @@
 package io.ukehi.internal.aeron.stream;
 
+import io.aeron.Aeron;
+import io.aeron.CommonContext;
 import io.aeron.Image;
 import io.aeron.LogBuffers;
 import io.aeron.driver.MediaDriver;
-import io.aeron.driver.buffer.RawLog;
+import io.aeron.driver.PublicationImage;
 import io.aeron.logbuffer.LogBufferDescriptor;
 import io.ukehi.internal.aeron.version.AeronPart;
 import java.lang.reflect.InvocationTargetException;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 import org.agrona.ErrorHandler;
+import org.agrona.concurrent.Agent;
 
 /**
  * The error handler of an embedded driver. It ends a stream whose frames make Aeron's conductor throw.
@@ -26,12 +31,14 @@ public final class BrokenStreams implements ErrorHandler
     private static final String SCAN = AeronPart.SCAN_IMAGE.memberName();
 
     private final MediaDriver.Context context;
+    private final Supplier<Agent> conductor;
     private final ErrorHandler errors;
 
     /** Takes the place of the context's handler, if it has one, and passes errors on to that. */
-    public BrokenStreams(final MediaDriver.Context context)
+    public BrokenStreams(final MediaDriver.Context context, final Supplier<Agent> conductor)
     {
         this.context = context;
+        this.conductor = conductor;
         errors = null == context.errorHandler() ? error -> {} : context.errorHandler();
     }
 
@@ -39,38 +46,48 @@ public final class BrokenStreams implements ErrorHandler
      * For a subscriber that cannot read on. After a rejection alone the driver would keep the stream's file until the
      * subscriber has read all of it.
      */
-    public static void end(final Image image, final String reason) throws ReflectiveOperationException
+    public static void end(final Aeron aeron, final Image image, final String reason)
     {
         image.reject(reason);
-        LogBufferDescriptor.isPublicationRevoked(((LogBuffers)AeronPart.LOG_BUFFERS.of(image)).metaDataBuffer(), true);
+        revoke(aeron.context(), CommonContext.IPC_CHANNEL.equals(image.sourceIdentity()), image.correlationId());
+    }
+
+    /** Over IPC, a subscriber reads the file of the publication. */
+    private static void revoke(final CommonContext driver, final boolean isIpc, final long id)
+    {
+        try (LogBuffers log = new LogBuffers(
+            Path.of(driver.aeronDirectoryName(), isIpc ? "publications" : "images", id + ".logbuffer").toString()))
+        {
+            LogBufferDescriptor.isPublicationRevoked(log.metaDataBuffer(), true);
+        }
     }
 
     @Override
     public void onError(final Throwable error)
     {
+        boolean isExplained = false;
         try
         {
-            boolean isExplained = false;
             if (Arrays.stream(error.getStackTrace()).anyMatch(frame -> SCAN.equals(frame.getMethodName())))
             {
-                final Object conductor = AeronPart.CONDUCTOR.of(AeronPart.CONDUCTOR_PROXY.of(context));
-                for (final Object image : (List<?>)AeronPart.IMAGES.of(conductor))
+                for (final Object image : (List<?>)AeronPart.IMAGES.of(conductor.get()))
                 {
-                    isExplained |= endIfBroken(image);
+                    isExplained |= endIfBroken((PublicationImage)image);
                 }
             }
-            if (!isExplained)
-            {
-                errors.onError(error);
-            }
         }
-        catch (final ReflectiveOperationException ex)
+        catch (final Exception ex)
         {
             errors.onError(new IllegalStateException("cannot end the stream that has caused " + error, ex));
+            return;
+        }
+        if (!isExplained)
+        {
+            errors.onError(error);
         }
     }
 
-    private boolean endIfBroken(final Object image) throws ReflectiveOperationException
+    private boolean endIfBroken(final PublicationImage image) throws ReflectiveOperationException
     {
         try
         {
@@ -84,7 +101,7 @@ public final class BrokenStreams implements ErrorHandler
                 throw ex;
             }
             AeronPart.REMOVE_IMAGE.of(image);
-            LogBufferDescriptor.isPublicationRevoked(((RawLog)AeronPart.IMAGE_LOG.of(image)).metaData(), true);
+            revoke(context, false, image.correlationId());
             errors.onError(new IllegalStateException(
                 "ended a stream with invalid frames from " + AeronPart.IMAGE_SOURCE.of(image), ex.getCause()));
             return true;

@@ -1,9 +1,11 @@
 package io.ukehi.internal.aeron.version;
 
-import io.aeron.driver.MediaDriver;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.Arrays;
+import java.util.stream.Stream;
 import org.agrona.LangUtil;
-import org.agrona.concurrent.Agent;
 
 /** Hides how the {@link AeronVersions versions} of Aeron differ, and reaches their {@link AeronPart parts}. */
 public final class AeronInternals
@@ -12,24 +14,35 @@ public final class AeronInternals
     {
     }
 
-    /** Whether a media driver has a second thread of its own. From Aeron 1.52 on Ukehi has to give it one. */
+    /** Whether a media driver has the executor of Aeron 1.51. Later ones have a resource agent instead. */
     public static boolean hasExecutor()
     {
-        return AeronVersions.driverVersion().startsWith("1.51.");
+        return AeronPart.EXECUTOR_THREADS.isPresent();
     }
 
-    /** Returns the sender of a launched driver, or null if this version of Aeron keeps it elsewhere. */
-    public static Agent senderOf(final MediaDriver.Context context)
+    /**
+     * For a class whose public methods all replace those of its superclass in Aeron. If Aeron has renamed one, or has
+     * changed its parameters, the class still links, but the checks in that method never run.
+     *
+     * @throws IllegalStateException if one of them replaces nothing.
+     */
+    public static void checkOverrides(final Class<?> own)
     {
-        try
+        for (final Method method : own.getDeclaredMethods())
         {
-            return AeronPart.SENDER.of(AeronPart.SENDER_PROXY.of(context)) instanceof final Agent sender ?
-                sender : null;
+            if (Modifier.isPublic(method.getModifiers()) &&
+                Stream.of(own.getSuperclass().getMethods()).noneMatch(other -> isSame(method, other)))
+            {
+                throw AeronVersions.unfit(own.getSuperclass().getName() + "#" + method.getName() +
+                    ", which it replaces", null);
+            }
         }
-        catch (final ReflectiveOperationException ignore)
-        {
-            return null;
-        }
+    }
+
+    private static boolean isSame(final Method one, final Method other)
+    {
+        return one.getName().equals(other.getName()) && one.getReturnType() == other.getReturnType() &&
+            Arrays.equals(one.getParameterTypes(), other.getParameterTypes());
     }
 
     /**
@@ -66,13 +79,13 @@ public final class AeronInternals
         {
             return part.of(holder, arguments);
         }
-        catch (final ReflectiveOperationException ex)
+        catch (final ReflectiveOperationException | IllegalArgumentException ex)
         {
             throw failure(part, ex);
         }
     }
 
-    private static IllegalStateException failure(final AeronPart part, final ReflectiveOperationException ex)
+    private static IllegalStateException failure(final AeronPart part, final Exception ex)
     {
         if (ex instanceof InvocationTargetException)
         {

@@ -3,24 +3,20 @@ package io.ukehi.internal.aeron.version;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
- * Each field and method of Aeron and Agrona that Ukehi reaches by reflection, because it is not public or differs
+ * Each field and method of Aeron that Ukehi reaches by reflection, because it is not public or differs
  * between the supported versions. The compiler checks none of them, so {@code AeronPartTest} does.
  */
 public enum AeronPart
 {
-    SENDER_PROXY("driver.MediaDriver$Context#senderProxy", Use.SEND_ALONE),
-    SENDER("driver.SenderProxy#sender", Use.SEND_ALONE),
     SEND("driver.NetworkPublication#send/1", Use.SEND_ALONE),
 
-    LOG_BUFFERS("Image#logBuffers", Use.END_STREAM),
-    CONDUCTOR_PROXY("driver.MediaDriver$Context#driverConductorProxy", Use.END_STREAM),
-    CONDUCTOR("driver.DriverConductorProxy#driverConductor", Use.END_STREAM),
     IMAGES("driver.DriverConductor#publicationImages", Use.END_STREAM),
     SCAN_IMAGE("driver.PublicationImage#trackRebuild/1", Use.END_STREAM),
     REMOVE_IMAGE("driver.PublicationImage#removeFromDispatcher/0", Use.END_STREAM),
-    IMAGE_LOG("driver.PublicationImage#rawLog", Use.END_STREAM),
     IMAGE_SOURCE("driver.PublicationImage#sourceIdentity", Use.END_STREAM),
 
     LOG_FACTORY("driver.MediaDriver$Context#logFactory/1", Use.SHARE_FILES),
@@ -28,11 +24,9 @@ public enum AeronPart
     EXECUTOR_THREADS("driver.MediaDriver$Context#asyncExecutorThreadFactory/1", Use.EXECUTOR),
     EXECUTOR_IDLE("driver.MediaDriver$Context#asyncExecutorIdleStrategy/1", Use.EXECUTOR),
 
-    AGENTS("org.agrona.concurrent.CompositeAgent#agents", Use.RESOURCES),
-    RESOURCE_PROXY("driver.MediaDriver$Context#nativeResourceAgentProxy", Use.RESOURCES),
-    RESOURCE_AGENT("driver.NativeResourceAgentProxy#nativeResourceAgent", Use.RESOURCES),
+    RESOURCE_THREADS("driver.MediaDriver$Context#nativeResourceAgentThreadFactory/1", Use.RESOURCES),
+    RESOURCE_QUEUE("driver.MediaDriver$Context#nativeResourceAgentCommandQueue/1", Use.RESOURCES),
 
-    RESOURCE_QUEUE("driver.MediaDriver$Context#nativeResourceAgentCommandQueue/1", Use.QUEUES),
     SENDER_QUEUE("driver.MediaDriver$Context#senderCommandQueue/1", Use.QUEUES),
     RECEIVER_QUEUE("driver.MediaDriver$Context#receiverCommandQueue/1", Use.QUEUES),
     CONDUCTOR_QUEUE("driver.MediaDriver$Context#driverCommandQueue/1", Use.QUEUES),
@@ -42,13 +36,13 @@ public enum AeronPart
     DEFAULT_VALIDATOR("cluster.AppVersionValidator#SEMANTIC_VERSIONING_VALIDATOR", Use.VALIDATE);
 
     /** What stops working without a part. */
-    enum Use
+    public enum Use
     {
-        SEND_ALONE("to send long messages without running the whole driver"),
+        SEND_ALONE("to send long messages faster"),
         END_STREAM("to end a stream with invalid frames"),
         SHARE_FILES("to give a group of users the files of new streams"),
         EXECUTOR("to let the driver's executor sleep, and to notice its end"),
-        RESOURCES("to look up names outside of the duty cycle"),
+        RESOURCES("to let the driver's second thread sleep"),
         QUEUES("to count streams that are being opened, and to close many at once"),
         VALIDATE("to compare the version of a service with that of its snapshot");
 
@@ -57,6 +51,27 @@ public enum AeronPart
         Use(final String text)
         {
             this.text = text;
+        }
+
+        /** Whether the Aeron of this process has all parts for it. */
+        public boolean isPossible()
+        {
+            return missing().isEmpty();
+        }
+
+        /** @throws IllegalStateException if it is not possible. */
+        public void require()
+        {
+            if (!isPossible())
+            {
+                throw AeronVersions.unfit(missing().getFirst().toString(), null);
+            }
+        }
+
+        List<AeronPart> missing()
+        {
+            return Stream.of(AeronPart.values())
+                .filter(part -> this == part.use && part.isUsed() && !part.isPresent()).toList();
         }
     }
 
@@ -81,6 +96,19 @@ public enum AeronPart
         };
     }
 
+    boolean isPresent()
+    {
+        try
+        {
+            find();
+            return true;
+        }
+        catch (final ReflectiveOperationException | LinkageError ignore)
+        {
+            return false;
+        }
+    }
+
     /** The name of the field or method. */
     public String memberName()
     {
@@ -97,9 +125,8 @@ public enum AeronPart
     AccessibleObject find() throws ReflectiveOperationException
     {
         final String owner = place.substring(0, place.indexOf('#'));
-        // A build that moves Agrona into another package rewrites its name here too.
-        final Class<?> type = Class.forName(
-            this == AGENTS ? owner : "io.aeron.".concat(owner), false, AeronPart.class.getClassLoader());
+        // A build that moves Aeron into another package rewrites its name here too.
+        final Class<?> type = Class.forName("io.aeron.".concat(owner), false, AeronPart.class.getClassLoader());
         final AccessibleObject member = place.contains("/") ? method(type) : type.getDeclaredField(memberName());
         if (!member.trySetAccessible())
         {

@@ -7,23 +7,29 @@ import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.security.CodeSource;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * Refuses versions of Aeron and Agrona with which Ukehi does not work. Ukehi extends the media driver, whose threads
- * and classes change from one minor version of Aeron to the next. So a version that links may still misbehave.
+ * Refuses versions of Aeron and Agrona that are too old or mixed, and warns of those that are newer than the tested
+ * ones. A newer one is refused only where Ukehi misses a {@link AeronPart part} that it cannot do without.
  * <p>
  * This class names their classes only in strings, because it has to load with any version. Any thread.
  */
 public final class AeronVersions
 {
-    private static final List<String> SUPPORTED = List.of("1.51", "1.52");
-    private static final String NEEDED = "Ukehi needs Aeron 1.51.x or 1.52.x, and Agrona 2.4 or a later 2.x, but ";
-    private static final String REMEDY = ". Give all jars of io.aeron one of these versions, and org.agrona:agrona " +
-        "too. Remove other copies from the class path, such as an aeron-all, which has its own Agrona. " +
+    /** For messages. */
+    public static final String TESTED_NAMES = "1.51.x or 1.52.x";
+    private static final int[] OLDEST = {1, 51};
+    private static final int[] NEWEST_TESTED = {1, 52};
+    private static final String NEEDED = "Ukehi needs Aeron 1.51 or later, and Agrona 2.4 or later, but ";
+    private static final String REMEDY = ". Give all jars of io.aeron one version, preferably " + TESTED_NAMES +
+        ". Remove other copies from the class path, such as an aeron-all, which has its own Agrona. " +
         "\"mvn dependency:tree\" or \"gradle dependencies\" shows where they come from. A build that minimises its " +
         "jar must keep the classes io.aeron.**Version";
 
@@ -38,6 +44,9 @@ public final class AeronVersions
 
     private static final ClassLoader LOADER = AeronVersions.class.getClassLoader();
     private static final String PROBLEM = problem(LOADER, false);
+    /** Null if the versions are tested ones, or are refused. */
+    private static final String UNTESTED = null == PROBLEM ? untested() : null;
+    private static final AtomicBoolean HAS_WARNED = new AtomicBoolean();
 
     private AeronVersions()
     {
@@ -46,25 +55,61 @@ public final class AeronVersions
     /** @throws IllegalStateException if a node or client cannot work with the jars of this process. */
     public static void check()
     {
-        refuse(PROBLEM);
+        judge(PROBLEM);
     }
 
     /** For the bridge: checks the jars of Aeron Cluster too, and the options of the JVM. */
     public static void checkWithCluster()
     {
-        refuse(problem(LOADER, true));
+        judge(problem(LOADER, true));
         Settings.checkJvm();
     }
 
-    private static void refuse(final String problem)
+    private static void judge(final String problem)
     {
         if (null != problem)
         {
             throw new IllegalStateException(problem);
         }
+        if (!isTested() && !HAS_WARNED.getAndSet(true))
+        {
+            final StringBuilder text = new StringBuilder("Ukehi was not tested with " + UNTESTED +
+                ". If it misbehaves, use Aeron " + TESTED_NAMES + " with Agrona 2.x");
+            if (null != load(LOADER, TRANSPORT.getLast()))
+            {
+                Stream.of(AeronPart.Use.SEND_ALONE, AeronPart.Use.RESOURCES, AeronPart.Use.END_STREAM)
+                    .flatMap(use -> use.missing().stream()).forEach(part -> text.append(". It misses ").append(part));
+            }
+            System.getLogger("io.ukehi").log(System.Logger.Level.WARNING, text.toString());
+        }
     }
 
-    /** For a version within the range that lacks something all the same. */
+    /** Whether Ukehi's tests have run with this minor version of Aeron, and this major version of Agrona. */
+    public static boolean isTested()
+    {
+        return null == UNTESTED;
+    }
+
+    private static String untested()
+    {
+        final Class<?> aeron = load(LOADER, TRANSPORT.getFirst());
+        if (null != aeron && Arrays.compare(minorOf(aeron), NEWEST_TESTED) > 0)
+        {
+            return "Aeron " + versionOf(aeron);
+        }
+        final Class<?> agrona = load(LOADER, "org.agrona.SystemUtil");
+        final String version = null == agrona ? null : agronaVersion(agrona);
+        return null == version || version.startsWith("2.") ? null : "Agrona " + version;
+    }
+
+    /** The first two numbers of a jar's version; none if it is unknown. */
+    private static int[] minorOf(final Class<?> type)
+    {
+        final String[] numbers = versionOf(type).split("\\.");
+        return numbers.length < 2 ? new int[0] : new int[]{Integer.parseInt(numbers[0]), Integer.parseInt(numbers[1])};
+    }
+
+    /** For a version that is new enough, but lacks something. */
     public static IllegalStateException unfit(final String lack, final Throwable cause)
     {
         return new IllegalStateException(NEEDED + "with Aeron " + versionOf(load(LOADER, TRANSPORT.getFirst())) +
@@ -81,17 +126,16 @@ public final class AeronVersions
     static String problem(final ClassLoader loader, final boolean withCluster)
     {
         final List<Class<?>> jars = new ArrayList<>();
-        String firstMinor = null;
+        int[] firstMinor = null;
         boolean isFit = true;
         for (final String name : withCluster ? WITH_CLUSTER : TRANSPORT)
         {
             final Class<?> type = load(loader, name);
             if (null != type)
             {
-                final String version = versionOf(type);
-                final String minor = version.substring(0, Math.max(0, version.indexOf('.', 2)));
+                final int[] minor = minorOf(type);
                 firstMinor = Objects.requireNonNullElse(firstMinor, minor);
-                isFit &= SUPPORTED.contains(minor) && minor.equals(firstMinor);
+                isFit &= Arrays.compare(minor, OLDEST) >= 0 && Arrays.equals(minor, firstMinor);
                 jars.add(type);
             }
         }
@@ -140,14 +184,13 @@ public final class AeronVersions
         }
     }
 
-    /** Only Agrona's own jar says its version. Within another jar, a method that came with 2.4 has to tell. */
+    /** Only Agrona's own jar says its version, so a method that came with 2.4 has to tell. */
     private static boolean isFit(final Class<?> agrona)
     {
         try
         {
             agrona.getMethod("formatDuration", long.class);
-            final String version = agronaVersion(agrona);
-            return null == version || version.startsWith("2.");
+            return true;
         }
         catch (final NoSuchMethodException ignore)
         {

@@ -3,22 +3,30 @@ package io.ukehi.internal.aeron.driver;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.aeron.Aeron;
 import io.aeron.CommonContext;
+import io.aeron.ExclusivePublication;
+import io.aeron.LogBuffers;
+import io.aeron.Subscription;
 import io.aeron.driver.DefaultNameResolver;
 import io.aeron.driver.DutyCycleTracker;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.NameResolverAgent;
 import io.aeron.driver.status.SystemCounterDescriptor;
+import io.aeron.logbuffer.LogBufferDescriptor;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.SetupFlyweight;
+import io.ukehi.internal.aeron.offload.UdpOffload;
 import io.ukehi.internal.aeron.socket.DriverSockets;
+import io.ukehi.internal.aeron.stream.BrokenStreams;
 import io.ukehi.internal.aeron.stream.ClientStreams;
 import io.ukehi.internal.aeron.stream.GroupStreams;
 import io.ukehi.internal.connection.TermLengths;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.internal.shm.DriverDirectory;
+import java.io.File;
 import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -28,6 +36,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.agrona.CloseHelper;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.status.AtomicCounter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -111,6 +121,66 @@ class EmbeddedDriverTest
         aeron.addPublication("aeron:udp?endpoint=localhost:" + port, 1);
 
         assertNotEquals(sender.join(), resolver.join(), "a slow name server would stop the member");
+    }
+
+    @Test
+    void shouldGiveAPublicationItsRoomBackInTheCallThatSendsALongMessage()
+    {
+        context.nanoClock(() -> nowNs).publicationTermBufferLength(4 * TERM_LENGTH);
+        launch(true);
+        aeron.addSubscription(channel, 1);
+        final ExclusivePublication publication = aeron.addExclusivePublication(channel, 1);
+        runUntil(() -> publication.availableWindow() > 0);
+        final long window = publication.availableWindow();
+        assertTrue(publication.offer(new UnsafeBuffer(new byte[16 * 1024])) > 0);
+        driver.invoke();
+
+        assertEquals(window, publication.availableWindow());
+    }
+
+    /** Together they have a length that Aeron 1.53 refuses for data. */
+    @Test
+    void shouldTakeASetupThatTheKernelHasJoinedWithData() throws Exception
+    {
+        assumeTrue(UdpOffload.isAvailable());
+        context.nanoClock(() -> nowNs);
+        launch(true);
+        aeron.addSubscription(channel, 1);
+        final long emptyLength = mappedLength();
+        runUntil(() -> nowNs >= 100 * STEP_NS);
+        final int dataLength = 64;
+        final ByteBuffer joined = ByteBuffer.allocateDirect(dataLength + SetupFlyweight.HEADER_LENGTH);
+        new HeaderFlyweight(joined).headerType(HeaderFlyweight.HDR_TYPE_DATA).frameLength(dataLength);
+        new SetupFlyweight(joined.slice(dataLength, SetupFlyweight.HEADER_LENGTH))
+            .streamId(1).termLength(TERM_LENGTH).mtuLength(1408)
+            .headerType(HeaderFlyweight.HDR_TYPE_SETUP).frameLength(SetupFlyweight.HEADER_LENGTH);
+        final AtomicCounter invalid = context.systemCounters().get(SystemCounterDescriptor.INVALID_PACKETS);
+
+        try (DatagramChannel socket = DatagramChannel.open().bind(new InetSocketAddress("127.0.0.1", 0)))
+        {
+            socket.send(joined, new InetSocketAddress("127.0.0.1", port));
+            runUntil(() -> mappedLength() > emptyLength || invalid.get() > 0);
+        }
+
+        assertEquals(0, invalid.get());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldEndAStreamThatItsSubscriberCannotRead(final boolean isIpc)
+    {
+        launch(true);
+        final Subscription subscription = aeron.addSubscription(isIpc ? "aeron:ipc" : channel, 1);
+        aeron.addExclusivePublication(isIpc ? "aeron:ipc?term-length=64k" : channel, 1);
+        runUntil(() -> 0 == aeron.conductorAgentInvoker().invoke() && subscription.isConnected());
+        final File file = new File(driver.directoryName(), isIpc ? "publications" : "images").listFiles()[0];
+
+        try (LogBuffers log = new LogBuffers(file.getPath()))
+        {
+            BrokenStreams.end(aeron, subscription.imageAtIndex(0), "invalid frames");
+
+            assertTrue(LogBufferDescriptor.isPublicationRevoked(log.metaDataBuffer()));
+        }
     }
 
     @Test

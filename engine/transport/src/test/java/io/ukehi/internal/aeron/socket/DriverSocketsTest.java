@@ -1,7 +1,6 @@
 package io.ukehi.internal.aeron.socket;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.Aeron;
@@ -9,18 +8,14 @@ import io.aeron.CommonContext;
 import io.aeron.ExclusivePublication;
 import io.aeron.Subscription;
 import io.aeron.driver.MediaDriver;
-import io.aeron.driver.Sender;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.ukehi.internal.aeron.TestDrivers;
-import io.ukehi.internal.aeron.driver.SteadyInvoker;
-import io.ukehi.internal.aeron.version.AeronInternals;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -69,27 +64,6 @@ class DriverSocketsTest
     {
         aeron.close();
         driver.close();
-    }
-
-    /** Fails if an upgrade of Aeron moves the sender, which would silently cost CPU time. */
-    @Test
-    void shouldFindTheSenderOfThisVersionOfAeron()
-    {
-        assertInstanceOf(Sender.class, AeronInternals.senderOf(driver.context()));
-    }
-
-    @Test
-    void shouldGiveAPublicationItsRoomBackInTheCallThatSendsALongMessage()
-    {
-        final SteadyInvoker whole = new SteadyInvoker(driver.sharedAgentInvoker(), Assertions::fail, () -> {});
-        sockets.invokedBy(whole, whole.only(AeronInternals.senderOf(driver.context())));
-        invoked.invoke();
-        final long window = publication.availableWindow();
-
-        assertTrue(publication.offer(new UnsafeBuffer(new byte[16 * 1024])) > 0);
-        invoked.invoke();
-
-        assertEquals(window, publication.availableWindow());
     }
 
     private int poll()
