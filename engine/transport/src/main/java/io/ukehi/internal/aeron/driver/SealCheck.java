@@ -74,9 +74,9 @@ final class SealCheck
         {
             test.run();
         }
-        catch (final Exception | LinkageError ex)
+        catch (final Exception | LinkageError | InternalError ex)
         {
-            // A tested Aeron has passed elsewhere, so it also starts on a machine that has no loopback.
+            // A tested Aeron has passed elsewhere, so it also starts without loopback or with full shared memory.
             if (test.hasLeaked || ex instanceof LinkageError || !AeronVersions.isTested())
             {
                 throw new IllegalStateException("security does not start, because its self-test with Aeron " +

@@ -4,10 +4,12 @@ import io.aeron.Aeron;
 import io.aeron.AeronCounters;
 import io.aeron.ChannelUri;
 import io.aeron.CommonContext;
+import io.aeron.ErrorCode;
 import io.aeron.ExclusivePublication;
 import io.aeron.Publication;
 import io.aeron.ReservedValueSupplier;
 import io.aeron.driver.Configuration;
+import io.aeron.exceptions.RegistrationException;
 import io.aeron.logbuffer.BufferClaim;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.logbuffer.Header;
@@ -115,11 +117,17 @@ public final class AsyncPublication implements Outlet
     }
 
     /**
-     * An external driver reveals that its MTU is too long only by refusing the publication. Returns whether this object
-     * asks for the publication again.
+     * An external driver reveals that its MTU is too long only by refusing the publication. A driver after Aeron 1.51
+     * refuses one while it closes the last socket to that address. Returns whether this object asks again.
      */
     private boolean retries(final RuntimeException reason)
     {
+        if (reason instanceof final RegistrationException refused &&
+            ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE == refused.errorCode())
+        {
+            open();
+            return true;
+        }
         if (isMtuLowered || !String.valueOf(reason.getMessage()).contains("MTU greater than") ||
             Long.MAX_VALUE == longestMtu())
         {

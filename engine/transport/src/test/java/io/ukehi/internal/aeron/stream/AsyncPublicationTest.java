@@ -2,6 +2,7 @@ package io.ukehi.internal.aeron.stream;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.aeron.Aeron;
 import io.aeron.driver.MediaDriver;
@@ -89,10 +90,12 @@ class AsyncPublicationTest
         LockSupport.parkNanos(20 * TIMER_NS);
 
         final AsyncPublication second = new AsyncPublication(aeron, channel, STREAM_ID);
-        Await.await(() -> second.isReady() || second.isLost());
+        // The driver answers in order.
+        aeron.addSubscription("aeron:ipc", STREAM_ID);
         sender.isShut = false;
 
         Await.await(() -> second.isConnected() || second.isLost());
+        assertNull(second.refusal());
         second.close();
         Await.await(new AsyncPublication(aeron, channel, STREAM_ID)::isConnected);
     }
