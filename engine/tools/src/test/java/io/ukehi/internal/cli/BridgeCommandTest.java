@@ -41,7 +41,9 @@ class BridgeCommandTest
         final String completion = runWithoutAeronCluster("generate-completion");
         assertTrue(completion.startsWith("0 ") && completion.contains("--ingress"), completion);
         final String refusal = runWithoutAeronCluster("bridge", "gateway", "--ingress", "localhost:9002");
-        assertTrue(refusal.startsWith("1 ukehi: this command needs the jars of aeron-cluster"), refusal);
+        // An untested Aeron causes a warning before that.
+        assertTrue(refusal.startsWith("1 ") &&
+            refusal.contains("ukehi: this command needs the jars of aeron-cluster"), refusal);
     }
 
     @ParameterizedTest
