@@ -2,6 +2,7 @@ package io.ukehi.internal.aeron;
 
 import java.util.function.Supplier;
 import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.NoOpIdleStrategy;
 
 /**
  * Settings of a node's media driver.
@@ -17,6 +18,7 @@ import org.agrona.concurrent.IdleStrategy;
  * @param idleStrategy   makes one for each thread of the driver.
  * @param knownHost      the member's host among the members, if it listens at all addresses; otherwise null.
  * @param ipcGroup       the Unix group whose users may use the driver; null for none.
+ * @param owner          who runs the driver.
  */
 public record DriverSettings(
     int memberId,
@@ -29,6 +31,24 @@ public record DriverSettings(
     boolean isDirectoryOwn,
     Supplier<IdleStrategy> idleStrategy,
     String knownHost,
-    String ipcGroup)
+    String ipcGroup,
+    DriverOwner owner)
 {
+    /** For a member. */
+    public DriverSettings(
+        final int memberId, final int peerCount, final boolean isJoining, final int sessionLimit,
+        final boolean isExternal, final boolean isInvoked, final String directoryName, final boolean isDirectoryOwn,
+        final Supplier<IdleStrategy> idleStrategy, final String knownHost, final String ipcGroup)
+    {
+        this(memberId, peerCount, isJoining, sessionLimit, isExternal, isInvoked, directoryName, isDirectoryOwn,
+            idleStrategy, knownHost, ipcGroup, DriverOwner.member(memberId));
+    }
+
+    /** For an owner that serves one client by IPC, in a named directory, and runs its own driver in its duty cycle. */
+    public static DriverSettings withoutNetwork(
+        final DriverOwner owner, final String directoryName, final boolean isExternal)
+    {
+        return new DriverSettings(
+            0, 0, false, 1, isExternal, !isExternal, directoryName, false, NoOpIdleStrategy::new, null, null, owner);
+    }
 }

@@ -5,6 +5,7 @@ import io.aeron.Counter;
 import io.aeron.exceptions.ClientTimeoutException;
 import io.aeron.exceptions.ConductorServiceTimeoutException;
 import io.aeron.exceptions.DriverTimeoutException;
+import io.ukehi.internal.aeron.DriverOwner;
 import io.ukehi.internal.aeron.DriverSettings;
 import io.ukehi.internal.aeron.NetworkException;
 import io.ukehi.internal.aeron.driver.DriverFiles;
@@ -38,6 +39,7 @@ import org.agrona.concurrent.NoOpLock;
 
 /**
  * A node's Aeron client and its media driver, which is the node's own, that of several groups, or an external one.
+ * A relay runs the driver of its programs with this class too.
  * <p>
  * If the driver has stopped or has given up this node, this class closes both and opens them again. This happens when
  * an external driver restarts, or when the process was paused for longer than Aeron's timeouts, as on a suspended
@@ -60,6 +62,7 @@ public final class NodeDriver implements AutoCloseable
     /** For the errors of driver and links alike, so that each is reported once. */
     public final LinkErrors linkErrors;
     private final DriverSettings settings;
+    private final DriverOwner owner;
     private final long lengthPerPeer;
     private final SharedDriver shared;
     private final int groupId;
@@ -109,6 +112,7 @@ public final class NodeDriver implements AutoCloseable
         final NanoClock clock)
     {
         this.settings = settings;
+        owner = settings.owner();
         this.lengthPerPeer = lengthPerPeer;
         this.shared = shared;
         this.groupId = groupId;
@@ -170,17 +174,17 @@ public final class NodeDriver implements AutoCloseable
         }
         catch (final Exception ex)
         {
-            throw new NetworkException("cannot use the media driver in " + directoryName + " (ukehi.aeron.dir): " +
-                ex.getMessage(), ex);
+            throw new NetworkException("cannot use the media driver in " + directoryName + " (" +
+                owner.directorySetting() + "): " + ex.getMessage(), ex);
         }
         conductor = new SteadyInvoker(aeron.conductorAgentInvoker(), this::onClientError, () -> {});
         if (settings.isExternal())
         {
-            DriverPath.check(aeron, "ukehi.aeron.dir");
+            DriverPath.check(aeron, owner.directorySetting());
             claimed = null == claim ? null : claim.take(aeron, conductor);
         }
         // A client looks for these counters as soon as the member listens.
-        if (!settings.isExternal())
+        if (!settings.isExternal() && owner.isMember())
         {
             aeron.addCounter(DriverCounters.OWN_DRIVER_TYPE_ID, "ukehi driver - 1 with security - member " +
                 settings.memberId()).set(null == (null == shared ? security : shared.security) ? 0 : 1);
@@ -220,7 +224,7 @@ public final class NodeDriver implements AutoCloseable
             if (timeout.isOver())
             {
                 throw new NetworkException(
-                    noDriver + ". Start the external driver first, or set ukehi.driver.mode=EMBEDDED", null);
+                    noDriver + ". Start the external driver first, or " + owner.toOwn(), null);
             }
             LockSupport.parkNanos(EXTERNAL_POLL_NS);
         }
@@ -268,7 +272,7 @@ public final class NodeDriver implements AutoCloseable
         if (hasFailed())
         {
             throw new NetworkException("the media driver has failed. Check that there is room in " + directoryName +
-                ", and start the member again: " + threads.failure(), threads.failure());
+                ", and start the " + owner.kind() + " again: " + threads.failure(), threads.failure());
         }
         if (isOpen)
         {
@@ -278,8 +282,8 @@ public final class NodeDriver implements AutoCloseable
             {
                 return workCount;
             }
-            errors.onError(new IllegalStateException("the media driver is gone, or has given member " +
-                settings.memberId() + " up. The member opens all links again" +
+            errors.onError(new IllegalStateException("the media driver is gone, or has given " +
+                owner.name() + " up. The " + owner.kind() + " opens all links again" +
                 (null == loss ? "" : ": " + loss.getMessage()), loss));
             isReplaced = settings.isExternal() && null != files && files.isReplaced();
             drop();
@@ -288,6 +292,12 @@ public final class NodeDriver implements AutoCloseable
             nextAttemptNs = nowNs;
         }
         return nowNs - nextAttemptNs < 0 ? 0 : reconnect(nowNs);
+    }
+
+    /** The next {@link #doWork} treats the driver as lost. */
+    public void giveUp(final Throwable reason)
+    {
+        fatal = reason;
     }
 
     /** Whether a thread of the driver in this process has ended with an error. */
@@ -337,7 +347,7 @@ public final class NodeDriver implements AutoCloseable
         if (++attempts >= MAX_ATTEMPTS)
         {
             throw null != failure ? failure : new NetworkException("no media driver runs in " + directoryName +
-                ". Start the member again, and first its driver if that is external", null);
+                ". Start the " + owner.kind() + " again, and first its driver if that is external", null);
         }
         return 0;
     }

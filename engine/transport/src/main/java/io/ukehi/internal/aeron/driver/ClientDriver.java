@@ -26,7 +26,7 @@ import org.agrona.concurrent.NoOpIdleStrategy;
 public final class ClientDriver implements AutoCloseable
 {
     /** Shared memory that the driver needs, with a long command in flight and its reply. */
-    private static final long NEEDED_LENGTH = 32 * 1024 * 1024;
+    public static final long NEEDED_LENGTH = 32 * 1024 * 1024;
 
     private static final String ADVICE =
         ". This client starts its own driver: remove ukehi.client.aeron.dir, or name another directory";

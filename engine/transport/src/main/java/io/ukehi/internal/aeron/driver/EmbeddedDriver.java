@@ -161,7 +161,7 @@ public final class EmbeddedDriver implements AutoCloseable
     }
 
     /**
-     * Launches the driver of a node, or of several groups.
+     * Launches the driver of a node, of several groups, or of a relay.
      *
      * @param name          of the wanted directory. Without room there, the driver gets another one.
      * @param lengthPerPeer greatest length of the streams to and from a peer.
@@ -179,8 +179,16 @@ public final class EmbeddedDriver implements AutoCloseable
         final DriverDirectory directory = takeDirectory(settings, name, lengthPerPeer);
         try
         {
-            SharedMemory.warnIfShort(settings, name, directory.name(), lengthPerPeer, errors);
             final MediaDriver.Context context = SharedMemory.limit(new MediaDriver.Context(), settings.sessionLimit());
+            final boolean isMember = settings.owner().isMember();
+            if (isMember)
+            {
+                SharedMemory.warnIfShort(settings, name, directory.name(), lengthPerPeer, errors);
+            }
+            else
+            {
+                settings.owner().budget().accept(context);
+            }
             final long livenessTimeoutNs = Math.max(LIVENESS_TIMEOUT_NS, context.clientLivenessTimeoutNs());
             FileDescriptors.of(settings, clock).limitStreams(context, settings)
                 .clientLivenessTimeoutNs(livenessTimeoutNs)
@@ -190,17 +198,17 @@ public final class EmbeddedDriver implements AutoCloseable
                 // Term buffers take no memory before they are used, unless Aeron's own property says otherwise.
                 .termBufferSparseFile(null == System.getProperty(Configuration.TERM_BUFFER_SPARSE_FILE_PROP_NAME) ||
                     Configuration.termBufferSparseFile())
-                // The member's budget keeps the shared memory from running out.
+                // The owner's budget keeps the shared memory from running out.
                 .lowStorageWarningThreshold(0)
                 .spiesSimulateConnection(false)
                 .errorHandler(errors);
             return new EmbeddedDriver(
-                context, directory, false, settings.ipcGroup(), settings.isInvoked(), sockets, threads);
+                context, directory, !isMember, settings.ipcGroup(), settings.isInvoked(), sockets, threads);
         }
         catch (final Exception ex)
         {
             directory.close();
-            throw cannotLaunch(directory.name(), ex);
+            throw cannotLaunch(settings, directory.name(), ex);
         }
     }
 
@@ -215,19 +223,20 @@ public final class EmbeddedDriver implements AutoCloseable
         }
         catch (final IOException ex)
         {
-            throw new NetworkException(FileErrors.explain(ex) +
-                ". Name another directory in ukehi.aeron.dir, or set ukehi.driver.mode = EXTERNAL", null);
+            throw new NetworkException(FileErrors.explain(ex) + ". Name another directory in " +
+                settings.owner().directorySetting() + ", or " + settings.owner().toExternal(), null);
         }
         catch (final UncheckedIOException ex)
         {
-            throw cannotLaunch(name, ex);
+            throw cannotLaunch(settings, name, ex);
         }
     }
 
-    private static NetworkException cannotLaunch(final String name, final Exception cause)
+    private static NetworkException cannotLaunch(
+        final DriverSettings settings, final String name, final Exception cause)
     {
-        return new NetworkException(
-            "cannot launch a media driver in " + name + " (ukehi.aeron.dir): " + cause.getMessage(), cause);
+        return new NetworkException("cannot launch a media driver in " + name + " (" +
+            settings.owner().directorySetting() + "): " + cause.getMessage(), cause);
     }
 
     /** Settings of an Aeron client for a driver in this process. */
