@@ -62,4 +62,10 @@ final class PackageAccess extends ClientAccess<ClientContext, AsyncClient>
     {
         return client.submitter.beginClose();
     }
+
+    @Override
+    public <P> P proxyCalls(final AutoCloseable client, final Class<P> proxyClass)
+    {
+        return proxyClass.cast(((UkehiClient)client).proxyCalls());
+    }
 }

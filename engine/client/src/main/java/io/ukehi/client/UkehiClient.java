@@ -8,6 +8,7 @@ import io.ukehi.internal.client.ClientSettings;
 import io.ukehi.internal.client.Listeners;
 import io.ukehi.internal.client.ResultCodes;
 import io.ukehi.internal.client.Turns;
+import io.ukehi.internal.client.calls.ProxyCalls;
 import io.ukehi.internal.client.calls.WaitingCalls;
 import io.ukehi.internal.client.cycle.ClientCore;
 import io.ukehi.internal.client.link.Members;
@@ -26,18 +27,17 @@ import io.ukehi.push.PushListener;
 import io.ukehi.push.PushSubscription;
 import io.ukehi.raft.AdminOutcome;
 import io.ukehi.raft.ReadConsistency;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
-
-import java.time.Duration;
-import java.time.Instant;
-import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Connects an application to a cluster: finds the leader, sends it commands, follows a change of leaders, and reports
@@ -191,6 +191,11 @@ public final class UkehiClient implements AutoCloseable
         stats = new ClientStats(core.counts());
         calls = new WaitingCalls<>(core, ClientExceptions.INSTANCE, others -> program.wrap(others, null));
         operator = new OperatorCalls(core, calls);
+    }
+
+    ProxyCalls proxyCalls()
+    {
+        return new ProxyCalls(core, calls.explanations());
     }
 
     /** @param ctx concluded here. */

@@ -75,4 +75,7 @@ public abstract class ClientAccess<C, A>
 
     /** Begins to close a client, and returns what tells whether it has ended. */
     public abstract BooleanSupplier beginClose(A client);
+
+    /** The {@code ProxyCalls} of a {@code UkehiClient}. This package can name neither class. */
+    public abstract <P> P proxyCalls(AutoCloseable client, Class<P> proxyClass);
 }

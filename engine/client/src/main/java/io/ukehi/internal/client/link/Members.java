@@ -30,6 +30,8 @@ public final class Members
     private long reportIndex = -1;
     /** The identity of the cluster that has sent the latest report; 0 if it had none. */
     private long reportIdentity;
+    /** The list of the latest report; empty if there is none. */
+    private String report = "";
 
     /** @param streamGroup as {@link ClientEndpoint#parse(String, int, List)}. */
     Members(final List<ClientEndpoint> configured, final int streamGroup, final long nowNs)
@@ -160,6 +162,7 @@ public final class Members
             return;
         }
         reportIndex = index;
+        report = list;
         reportIdentity = 0 == identity ? reportIdentity : identity;
         for (final Member member : members)
         {
@@ -178,6 +181,12 @@ public final class Members
             member.reported = endpoint;
             member.isExpected = true;
         }
+    }
+
+    /** Takes the latest report of an earlier client with the same settings. Any report of a node replaces it. */
+    public void inheritReport(final Members earlier, final long nowNs)
+    {
+        onReport(earlier.reportIdentity, -1, earlier.report, nowNs);
     }
 
     /**
@@ -251,6 +260,7 @@ public final class Members
     {
         reportIndex = -1;
         reportIdentity = 0;
+        report = "";
         for (final Member member : members)
         {
             member.reported = null;

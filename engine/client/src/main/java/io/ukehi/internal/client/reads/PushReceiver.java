@@ -331,6 +331,18 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
         receiver.end();
     }
 
+    /** Whether a leader has accepted the subscription, and its next number is known. */
+    public boolean isAccepted()
+    {
+        return receiver.isAnswered() && 0 != next;
+    }
+
+    /** That of {@link #position()}, without an allocation. */
+    public long history()
+    {
+        return history;
+    }
+
     /** While it is paused, the receiver grants no further credit. Messages that are in flight still arrive. */
     public void pause(final boolean isPaused)
     {
