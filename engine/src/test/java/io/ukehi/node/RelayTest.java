@@ -1,51 +1,5 @@
 package io.ukehi.node;
 
-import com.sun.management.ThreadMXBean;
-import io.aeron.Aeron;
-import io.aeron.RethrowingErrorHandler;
-import io.aeron.driver.MediaDriver;
-import io.ukehi.client.ClientContext;
-import io.ukehi.client.SenderException;
-import io.ukehi.client.UkehiClient;
-import io.ukehi.codecs.relay.ReadLevel;
-import io.ukehi.internal.aeron.TestDrivers;
-import io.ukehi.internal.relay.Relay;
-import io.ukehi.statemachine.CommandHeader;
-import io.ukehi.statemachine.Reply;
-import io.ukehi.statemachine.StateMachine;
-import org.agrona.CloseHelper;
-import org.agrona.DirectBuffer;
-import org.agrona.concurrent.BackoffIdleStrategy;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
-
-import java.io.IOException;
-import java.lang.management.ManagementFactory;
-import java.nio.ByteOrder;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Consumer;
-import java.util.stream.IntStream;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
-
 import static io.ukehi.Await.await;
 import static java.util.stream.Collectors.toSet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -54,137 +8,35 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** A relay between programs and a member, all in this process. The trial {@code relay-kills} has real processes. */
+import com.sun.management.ThreadMXBean;
+import io.ukehi.client.ClientContext;
+import io.ukehi.client.SenderException;
+import io.ukehi.client.UkehiClient;
+import io.ukehi.codecs.relay.ReadLevel;
+import io.ukehi.codecs.relay.Source;
+import java.lang.management.ManagementFactory;
+import java.nio.ByteOrder;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Commands and replies through a relay. The trial {@code relay-kills} has real processes. */
 @Tag("long")
 @Timeout(120)
-class RelayTest
+class RelayTest extends RelayFixture
 {
-    private static final int WINDOW = 64;
-    private static final Duration TIMEOUT = Duration.ofSeconds(3);
-
-    private final AtomicLong applied = new AtomicLong();
-    private final List<AutoCloseable> open = new ArrayList<>();
-    private TestCluster cluster;
-    private String driverName;
-    private Aeron aeron;
-    private Running relay;
-
-    /** Answers with the command. The command "fail" fails. */
-    private final class Echo implements StateMachine
-    {
-        @Override
-        public void onCommand(
-            final CommandHeader header, final DirectBuffer buffer, final int offset, final int length,
-            final Reply reply)
-        {
-            if (4 == length && 'f' == buffer.getByte(offset))
-            {
-                throw new IllegalStateException("a bug");
-            }
-            applied.incrementAndGet();
-            onQuery(0, buffer, offset, length, reply);
-        }
-
-        @Override
-        public boolean onQuery(
-            final long index, final DirectBuffer buffer, final int offset, final int length, final Reply reply)
-        {
-            reply.put(buffer, offset, length);
-            return true;
-        }
-
-        @Override
-        public boolean undoCallback()
-        {
-            return true;
-        }
-    }
-
-    private final class Running implements AutoCloseable
-    {
-        private final CompletableFuture<Void> end = new CompletableFuture<>();
-        private final Thread thread;
-        /** A test holds this lock to pause the relay. */
-        private final ReentrantLock cycle = new ReentrantLock(true);
-        private volatile boolean isStopAsked;
-        private volatile Error error;
-
-        Running(final int streamId)
-        {
-            final Aeron own = Aeron.connect(new Aeron.Context().aeronDirectoryName(driverName)
-                .useConductorAgentInvoker(true).subscriberErrorHandler(RethrowingErrorHandler.INSTANCE));
-            open.add(own);
-            final Relay.Settings settings = new Relay.Settings(
-                idle -> new ClientContext().aeronDirectoryName(driverName).endpoints(cluster.endpoints()).sender("a")
-                    .idleStrategy(idle).maxOutstanding(WINDOW).messageTimeoutNs(TIMEOUT.toNanos()),
-                streamId, 64 * 1024, new BackoffIdleStrategy(), text -> {});
-            final Relay running = new Relay(own, this::awaitTurn, settings, () -> isStopAsked);
-            thread = Thread.ofPlatform().start(() ->
-            {
-                try (running)
-                {
-                    running.run();
-                    end.complete(null);
-                }
-                catch (final RuntimeException | Error ex)
-                {
-                    end.completeExceptionally(ex);
-                }
-            });
-            open.add(this);
-        }
-
-        private int awaitTurn()
-        {
-            cycle.lock();
-            cycle.unlock();
-            if (null != error)
-            {
-                throw error;
-            }
-            return 0;
-        }
-
-        @Override
-        public void close()
-        {
-            isStopAsked = true;
-            await(() -> !thread.isAlive());
-        }
-    }
-
-    @BeforeEach
-    void start(@TempDir final Path directory) throws IOException
-    {
-        cluster = new TestCluster(directory, 1)
-            .settings(context -> context.stateMachine(new Echo()).maxCommandLength(16 * 1024)).start();
-        driverName = directory.resolve("driver").toString();
-        open.addAll(List.of(
-            cluster, MediaDriver.launch(TestDrivers.context(driverName).ipcTermBufferLength(256 * 1024))));
-        aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driverName));
-        open.add(aeron);
-        relay = new Running(RelayProgram.STREAM_ID);
-    }
-
-    @AfterEach
-    void stop()
-    {
-        CloseHelper.closeAll(open.reversed());
-    }
-
-    private RelayProgram attach(final long handledNumber, final String... expected)
-    {
-        final RelayProgram program = new RelayProgram(aeron).resume(handledNumber);
-        program.expect(expected);
-        return program;
-    }
-
-    private void restartRelay()
-    {
-        relay.close();
-        relay = new Running(RelayProgram.STREAM_ID);
-    }
-
     @Test
     void shouldReplyWithOutcomeIndexAndTokenAndAnswerQueries()
     {
@@ -291,6 +143,16 @@ class RelayTest
             bad("MALFORMED 0", "the id -1", program -> program.query(-1, ReadLevel.LEASE, 0, "")),
             bad("MALFORMED 0", "maxLagNs -1", program -> program.query(1, ReadLevel.STALE, -1, "")),
             bad("MALFORMED 0", "level 255", program -> program.query(1, ReadLevel.NULL_VAL, 0, "")),
+            bad("MALFORMED 0", "the number -1", program -> program.subscribe(1, Source.TOPIC, 0, -1, 0)),
+            bad("MALFORMED 0", "index -1", program -> program.subscribe(1, Source.TOPIC, 0, 0, -1)),
+            bad("MALFORMED 0", "source 255", program -> program.subscribe(1, Source.NULL_VAL, 0, 1, 0)),
+            bad("MALFORMED 0", "template 5", program -> sendChanged(program, 2, 5)),
+            bad("MALFORMED 0", "subscription 2 is refused",
+                program -> LongStream.of(1, 2).forEach(id -> program.subscribe(id, Source.SESSION, 0, 0, 0))),
+            bad("MALFORMED 0", "subscription 1 is refused",
+                program -> LongStream.of(1, 1).forEach(id -> program.subscribe(id, Source.TOPIC, 0, 1, 0))),
+            bad("MALFORMED 0", "subscription 16 is refused",
+                program -> LongStream.range(0, 17).forEach(id -> program.subscribe(id, Source.TOPIC, 0, 1, 0))),
             bad("MALFORMED 0", "two new", program -> program.resume(0)),
             bad("MALFORMED 0", "has named", program -> program.send(program.control, program.encodeCommand(3, ""))),
             bad("TOO_LONG 3", "ukehi.max.command.length", program -> program.command(3, "x".repeat(20_000))),
@@ -416,11 +278,6 @@ class RelayTest
             program.expect(number + " APPLIED " + bytes);
             program.confirm(number);
         }
-    }
-
-    private static void awaitHeartbeat(final RelayProgram program, final boolean hasCluster)
-    {
-        await(60, () -> null == program.poll() && Objects.equals(hasCluster, program.hasCluster));
     }
 
     @Test

@@ -1,27 +1,17 @@
 package io.ukehi.internal.cli;
 
-import io.aeron.Aeron;
-import io.aeron.RethrowingErrorHandler;
-import io.aeron.driver.Configuration;
-import io.aeron.driver.MediaDriver;
-import io.aeron.driver.ThreadingMode;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.SenderException;
-import io.ukehi.internal.aeron.driver.DriverLaunch;
-import io.ukehi.internal.aeron.driver.DriverPath;
-import io.ukehi.internal.aeron.driver.DriverThreads;
-import io.ukehi.internal.aeron.driver.EmbeddedDriver;
-import io.ukehi.internal.aeron.driver.NamedDirectory;
 import io.ukehi.internal.cli.common.ClusterOptions;
 import io.ukehi.internal.cli.common.StopSignal;
 import io.ukehi.internal.events.EventLine;
-import io.ukehi.internal.os.FileErrors;
 import io.ukehi.internal.relay.Relay;
-import io.ukehi.internal.shm.DriverDirectory;
 import io.ukehi.once.Sender;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
-import org.agrona.concurrent.NoOpLock;
 import org.agrona.concurrent.YieldingIdleStrategy;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,12 +20,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
-
-/** {@code ukehi relay}: the options, the media driver and the exit codes of a {@link Relay}. */
+/** {@code ukehi relay}: the options and the exit codes of a {@link Relay}. */
 @Command(
     name = "relay",
     description = "Lets a program in any language send commands and queries through Aeron IPC.",
@@ -47,8 +32,6 @@ final class RelayCommand implements Callable<Integer>
     private static final int YIELDS = 2000;
     private static final long MIN_PARK_NS = TimeUnit.MICROSECONDS.toNanos(50);
     private static final long MAX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(1);
-    /** A pause of this process that is longer ends the relay. The streams of a killed program stay for so long. */
-    private static final long LIVENESS_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
 
     @Spec
     private CommandSpec spec;
@@ -76,7 +59,7 @@ final class RelayCommand implements Callable<Integer>
     private final ClusterOptions cluster = new ClusterOptions();
 
     @Override
-    public Integer call() throws IOException
+    public Integer call()
     {
         if (!Sender.isName(sender))
         {
@@ -87,27 +70,12 @@ final class RelayCommand implements Callable<Integer>
             throw new ParameterException(spec.commandLine(), "--stream must be from 1 to " + (Integer.MAX_VALUE - 1));
         }
         final Relay.Settings settings = new Relay.Settings(
-            this::client, streamId, cluster.given().conclude().termLength(),
+            this::client, directory.toAbsolutePath().toString(), isDriverExternal, streamId,
+            cluster.given().conclude().termLength(),
             isNeverSleeping ? new YieldingIdleStrategy() : new BackoffIdleStrategy(0, YIELDS, MIN_PARK_NS, MAX_PARK_NS),
             RelayCommand::log);
-        final String name = directory.toAbsolutePath().toString();
-        final String noDriver = isDriverExternal ? NamedDirectory.whyNoDriver(name) : null;
-        if (null != noDriver)
+        try (StopSignal signal = new StopSignal(); Relay relay = new Relay(settings, signal::isAsked))
         {
-            throw new IllegalStateException(noDriver + ". Start one, or leave out --external-driver");
-        }
-        try (StopSignal signal = new StopSignal();
-            DriverDirectory own = isDriverExternal ? null : take(name);
-            MediaDriver driver = null == own ? null : launch(own, settings.termLength());
-            Aeron aeron = connect(name, driver);
-            Relay relay = new Relay(
-                aeron, null == driver ? () -> 0 : driver.sharedAgentInvoker()::invoke, settings, signal::isAsked))
-        {
-            if (isDriverExternal)
-            {
-                DriverPath.check(aeron, "--aeron-dir");
-            }
-            log("reads stream " + streamId + " and writes stream " + (streamId + 1) + " in " + name);
             relay.run();
             return 0;
         }
@@ -127,47 +95,6 @@ final class RelayCommand implements Callable<Integer>
         final boolean hasOwnDriver =
             context.embeddedDriver() || !ClusterOptions.isSet(ClientContext.EMBEDDED_DRIVER_PROP_NAME);
         return context.useDriverInvoker(hasOwnDriver);
-    }
-
-    private static DriverDirectory take(final String name)
-    {
-        try
-        {
-            return NamedDirectory.take(name);
-        }
-        catch (final IOException ex)
-        {
-            throw new IllegalStateException(
-                FileErrors.explain(ex) + ". Name another directory in --aeron-dir, or add --external-driver");
-        }
-    }
-
-    private static MediaDriver launch(final DriverDirectory own, final int termLength)
-    {
-        return DriverLaunch.launch(new MediaDriver.Context()
-            .threadingMode(ThreadingMode.INVOKER)
-            .clientLivenessTimeoutNs(LIVENESS_TIMEOUT_NS)
-            .publicationUnblockTimeoutNs(2 * LIVENESS_TIMEOUT_NS)
-            .ipcTermBufferLength(termLength)
-            .termBufferSparseFile(true)
-            .counterValuesBufferLength(Configuration.COUNTERS_VALUES_BUFFER_LENGTH_MIN)
-            .lowStorageWarningThreshold(0)
-            .errorHandler(RelayCommand::onError), own, true);
-    }
-
-    /** @param driver null if it is external. */
-    private static Aeron connect(final String name, final MediaDriver driver)
-    {
-        final Aeron.Context context = null == driver ? new Aeron.Context().aeronDirectoryName(name) :
-            EmbeddedDriver.clientContext(name, new DriverThreads(false)).driverAgentInvoker(
-                driver.sharedAgentInvoker());
-        return Aeron.connect(context.useConductorAgentInvoker(true).clientLock(NoOpLock.INSTANCE)
-            .errorHandler(RelayCommand::onError).subscriberErrorHandler(RethrowingErrorHandler.INSTANCE));
-    }
-
-    private static void onError(final Throwable error)
-    {
-        log(EventLine.describe(error));
     }
 
     private static void log(final String text)

@@ -1,31 +1,33 @@
 package io.ukehi.internal.relay;
 
+import io.ukehi.client.AsyncClient;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.Outcome;
 import io.ukehi.client.QueryListener;
 import io.ukehi.client.ReplyListener;
 import io.ukehi.client.UkehiClient;
+import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.codecs.relay.CommandOutcome;
 import io.ukehi.codecs.relay.DetachReason;
-import io.ukehi.codecs.relay.QueryOutcome;
 import io.ukehi.codecs.relay.ReadLevel;
+import io.ukehi.codecs.relay.ReplyEncoder;
+import io.ukehi.codecs.relay.Source;
+import io.ukehi.internal.client.calls.ProxyCalls;
+import io.ukehi.internal.client.link.ClientAccess;
 import io.ukehi.internal.os.DirectBuffers;
-import io.ukehi.internal.protocol.QueryLength;
 import io.ukehi.once.Sender;
-import io.ukehi.raft.ReadConsistency;
+import io.ukehi.push.Position;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
-import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
-import java.util.SortedMap;
-import java.util.TreeMap;
-
 /**
- * Passes the commands and queries of one program to a client, and the replies back in the order of their numbers.
+ * Passes the requests of one program to a client, and the replies back in the order of their numbers.
  * <p>
  * The client must have the sender's name, and must have sent nothing yet. Then {@link Sender#lastApplied()} is final,
  * and the cluster has every reply that the program has not confirmed. So the relay needs no memory of its own across a
@@ -33,31 +35,31 @@ import java.util.TreeMap;
  */
 final class Attachment implements ReplyListener, QueryListener
 {
-    private static final String QUERY_TOO_LONG = "the query is longer than the cluster allows: " + QueryLength.RULE;
-    /** Each answer may have to wait in the relay's memory. */
-    private static final int MAX_QUERIES = 64;
-    private static final long NO_ID = -1;
+    /** Even a refusal takes memory until the program reads it. */
+    private static final int MAX_UNREAD_QUERIES = 250_000;
 
     private record HeldReply(CommandOutcome outcome, long index, long token, UnsafeBuffer bytes)
     {
     }
 
+    final ProgramSession session;
+
     private final Program program;
     private final UkehiClient client;
-    private final long timeoutNs;
     private final long lastInherited;
     /** The numbers of the commands that are not confirmed, by their correlation ids, which have no gaps. */
     private final long[] numbers;
     /** After a change of leader, a reply can overtake one that was lost. It waits here by its correlation id. */
     private final Long2ObjectHashMap<HeldReply> earlyReplies = new Long2ObjectHashMap<>();
-    /** The program's ids of the queries in flight, by their correlation ids. */
-    private final Long2LongHashMap queries = new Long2LongHashMap(2 * MAX_QUERIES, 0.5f, NO_ID);
-    private ReadConsistency stale = ReadConsistency.ANY_AGE;
+    private final QueryQueue freshQueries;
+    /** They need no leader, so they must not wait behind those that do. */
+    private final QueryQueue staleQueries;
+    private final Subscriptions subscriptions;
     private long lastNumber;
     private long nextReplyId = 1;
     private long firstUnconfirmedId = 1;
-    private boolean isQueryWaiting;
-    private long queryDeadlineNs;
+    /** The queries that have come since the program's stream last had room. */
+    private int unreadQueries;
     private boolean hasSent;
 
     /** Repeats the replies that the program may not have handled, and lets it send. */
@@ -65,7 +67,11 @@ final class Attachment implements ReplyListener, QueryListener
     {
         this.program = program;
         this.client = client;
-        timeoutNs = settings.messageTimeoutNs();
+        final ProxyCalls proxy = proxyOf(client);
+        session = new ProgramSession(program, proxy, client.sessionTimeoutNs());
+        freshQueries = new QueryQueue(program, proxy, settings.messageTimeoutNs());
+        staleQueries = new QueryQueue(program, proxy, settings.messageTimeoutNs());
+        subscriptions = new Subscriptions(program, proxy.pushes());
         numbers = new long[BitUtil.findNextPositivePowerOfTwo(settings.maxOutstanding())];
         final Sender sender = client.sender();
         lastInherited = sender.lastApplied();
@@ -83,6 +89,19 @@ final class Attachment implements ReplyListener, QueryListener
             .forEach(reply -> reply(reply.getKey(), reply.getValue()));
         program.resumed(lastNumber, client.maxCommandLength() - Long.BYTES);
         onConfirm(program.handledNumber);
+    }
+
+    static ProxyCalls proxyOf(final UkehiClient client)
+    {
+        return ClientAccess.of(ClientContext.class, AsyncClient.class).proxyCalls(client, ProxyCalls.class);
+    }
+
+    /** To be called between reading the program's requests and polling the client. */
+    int doWork(final long nowNs)
+    {
+        unreadQueries = program.isBehind() ? unreadQueries : 0;
+        subscriptions.doWork(nowNs);
+        return staleQueries.doWork(nowNs) + freshQueries.doWork(nowNs);
     }
 
     /** Whether the client has sent anything, so that the next attachment needs another one. */
@@ -106,6 +125,7 @@ final class Attachment implements ReplyListener, QueryListener
             numbers[slot(id)] = number;
             lastNumber = number;
             hasSent = true;
+            session.onCommand();
         }
         else if (UkehiClient.MESSAGE_TOO_LARGE == id)
         {
@@ -119,6 +139,7 @@ final class Attachment implements ReplyListener, QueryListener
     /** The program has handled the replies up to a number. That counts only for replies that were passed on. */
     void onConfirm(final long number)
     {
+        session.onSignOfLife();
         program.handledNumber = Math.max(program.handledNumber, Math.min(number, lastInherited));
         while (firstUnconfirmedId < nextReplyId && numbers[slot(firstUnconfirmedId)] <= number)
         {
@@ -161,13 +182,13 @@ final class Attachment implements ReplyListener, QueryListener
         final long number, final CommandOutcome outcome, final long index, final long token, final DirectBuffer buffer,
         final int offset, final int length)
     {
-        if (program.canTake(length))
+        if (program.canTake(ReplyEncoder.BLOCK_LENGTH, length))
         {
             program.reply(number, outcome, index, token, buffer, offset, length);
             return;
         }
         program.detach(DetachReason.TOO_LONG, number, "command " + number + " was applied, and the cluster keeps its " +
-            "reply of " + length + " bytes: to get it, raise ukehi.client.max.command.length of the relay to that");
+            "reply of " + length + " bytes: to get it, " + Program.LENGTHEN);
     }
 
     private int slot(final long id)
@@ -180,46 +201,26 @@ final class Attachment implements ReplyListener, QueryListener
         final long id, final ReadLevel level, final long maxLagNs, final DirectBuffer buffer, final int offset,
         final int length, final long nowNs)
     {
-        if (queries.size() >= MAX_QUERIES || program.isBehind())
+        if (unreadQueries >= MAX_UNREAD_QUERIES)
         {
             return false;
         }
-        final long result =
-            client.offerQuery(consistencyOf(level, maxLagNs), UkehiClient.ANY_MEMBER, buffer, offset, length);
-        queryDeadlineNs = isQueryWaiting ? queryDeadlineNs : nowNs + timeoutNs;
-        isQueryWaiting = false;
-        if (result > 0)
-        {
-            queries.put(result, id);
-            hasSent = true;
-        }
-        else if (UkehiClient.MESSAGE_TOO_LARGE == result)
-        {
-            program.answer(id, QueryOutcome.FAILED, QUERY_TOO_LONG);
-        }
-        else if (nowNs - queryDeadlineNs >= 0)
-        {
-            program.answer(id, QueryOutcome.TRY_AGAIN, null);
-        }
-        else
-        {
-            isQueryWaiting = true;
-        }
-        return !isQueryWaiting;
+        unreadQueries++;
+        hasSent = true;
+        session.onSignOfLife();
+        final QueryQueue queue = ReadLevel.STALE == level ? staleQueries : freshQueries;
+        queue.add(id, consistencyOf(level), maxLagNs, buffer, offset, length, nowNs);
+        return true;
     }
 
-    private ReadConsistency consistencyOf(final ReadLevel level, final long maxLagNs)
+    private static Consistency consistencyOf(final ReadLevel level)
     {
-        if (ReadLevel.STALE == level && maxLagNs != stale.maxLagNs())
-        {
-            stale = new ReadConsistency(ReadConsistency.Level.STALE, maxLagNs);
-        }
         return switch (level)
         {
-            case LEASE -> ReadConsistency.LEASE;
-            case FOLLOWER -> ReadConsistency.FOLLOWER;
-            case STALE -> stale;
-            default -> ReadConsistency.LINEARIZABLE;
+            case LEASE -> Consistency.LEASE;
+            case FOLLOWER -> Consistency.FOLLOWER;
+            case STALE -> Consistency.STALE;
+            default -> Consistency.LINEARIZABLE;
         };
     }
 
@@ -228,22 +229,18 @@ final class Attachment implements ReplyListener, QueryListener
         final long correlationId, final QueryCode code, final int memberId, final long index, final DirectBuffer buffer,
         final int offset, final int length)
     {
-        final long id = queries.remove(correlationId);
-        if (!program.canTake(length))
-        {
-            program.answer(id, QueryOutcome.FAILED, "the answer has " + length + " bytes: raise " +
-                "ukehi.client.max.command.length of the relay to that");
-            return;
-        }
-        switch (code)
-        {
-            case ANSWERED -> program.answer(id, QueryOutcome.ANSWERED, index, buffer, offset, length);
-            case FAILED -> program.answer(id, QueryOutcome.FAILED, 0, buffer, offset, length);
-            case REJECTED_TOO_LARGE ->
-                program.answer(id, QueryOutcome.FAILED, QUERY_TOO_LONG);
-            case REJECTED_UNSUPPORTED ->
-                program.answer(id, QueryOutcome.FAILED, "the state machine answers no queries");
-            default -> program.answer(id, QueryOutcome.TRY_AGAIN, null);
-        }
+        freshQueries.onAnswer(correlationId, code, index, buffer, offset, length);
+        staleQueries.onAnswer(correlationId, code, index, buffer, offset, length);
+    }
+
+    void onSubscribe(final long id, final Source source, final long topic, final Position from)
+    {
+        hasSent = true;
+        subscriptions.subscribe(id, source, topic, from);
+    }
+
+    void onUnsubscribe(final long id)
+    {
+        subscriptions.unsubscribe(id);
     }
 }

@@ -6,10 +6,15 @@ import io.ukehi.codecs.relay.CommandOutcome;
 import io.ukehi.codecs.relay.DetachReason;
 import io.ukehi.codecs.relay.DetachedEncoder;
 import io.ukehi.codecs.relay.HeartbeatEncoder;
+import io.ukehi.codecs.relay.MessageEncoder;
 import io.ukehi.codecs.relay.MessageHeaderEncoder;
+import io.ukehi.codecs.relay.NoticeEncoder;
+import io.ukehi.codecs.relay.NoticeKind;
 import io.ukehi.codecs.relay.QueryOutcome;
 import io.ukehi.codecs.relay.ReplyEncoder;
 import io.ukehi.codecs.relay.ResumedEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -17,16 +22,17 @@ import org.agrona.ExpandableRingBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-import java.nio.charset.StandardCharsets;
-import java.util.concurrent.TimeUnit;
-
 /**
  * A program as the relay knows it, and the stream on which only that program gets its messages. Messages for which the
- * stream has no room wait here. The cluster limits the replies that are not confirmed, and {@link Attachment} the
- * queries, so they are bounded.
+ * stream has no room wait here. The cluster limits the replies that are not confirmed, {@link QueryQueue} the
+ * answers and {@link Subscriptions} the messages, so they are bounded.
  */
 final class Program implements AutoCloseable
 {
+    /** The remedy for bytes that the stream cannot carry. */
+    static final String LENGTHEN = "raise ukehi.client.max.command.length of the relay to that, and give it more " +
+        "shared memory if it has asked for that";
+
     private static final long HEARTBEAT_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final DirectBuffer NOTHING = new UnsafeBuffer(new byte[0]);
 
@@ -45,11 +51,13 @@ final class Program implements AutoCloseable
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final ReplyEncoder reply = new ReplyEncoder();
     private final AnswerEncoder answer = new AnswerEncoder();
+    private final MessageEncoder pushed = new MessageEncoder();
     private final HeartbeatEncoder heartbeat = new HeartbeatEncoder();
     /** Null until the relay has opened it, and if that has failed. */
     private Publication publication;
     private long heartbeatDueNs;
     private boolean isDetached;
+    private boolean isBacklogKept;
 
     Program(final int sessionId, final long nowNs)
     {
@@ -75,11 +83,11 @@ final class Program implements AutoCloseable
         return !waiting.isEmpty();
     }
 
-    /** Whether the stream can carry a reply or an answer of so many bytes. */
-    boolean canTake(final int length)
+    /** Whether the stream can carry so many bytes after a block. */
+    boolean canTake(final int blockLength, final int length)
     {
         return length <= publication.maxMessageLength() - MessageHeaderEncoder.ENCODED_LENGTH -
-            ReplyEncoder.BLOCK_LENGTH - ReplyEncoder.bytesHeaderLength();
+            blockLength - ReplyEncoder.bytesHeaderLength();
     }
 
     void reply(
@@ -105,6 +113,26 @@ final class Program implements AutoCloseable
         answer(id, outcome, 0, bytes, 0, bytes.capacity());
     }
 
+    void message(
+        final long id, final long history, final long number, final long index, final DirectBuffer buffer,
+        final int offset, final int length)
+    {
+        send(pushed.wrapAndApplyHeader(message, 0, header)
+            .id(id).history(history).number(number).index(index).putBytes(buffer, offset, length).limit());
+    }
+
+    void notice(final long id, final long history, final long nextNumber, final NoticeKind kind, final String text)
+    {
+        send(new NoticeEncoder().wrapAndApplyHeader(message, 0, header)
+            .id(id).history(history).nextNumber(nextNumber).kind(kind).text(text).limit());
+    }
+
+    /** From now on {@link #detach} drops nothing, because no later attachment gets the messages of this session. */
+    void keepBacklog()
+    {
+        isBacklogKept = true;
+    }
+
     void resumed(final long lastNumber, final int maxCommandLength)
     {
         send(new ResumedEncoder().wrapAndApplyHeader(message, 0, header)
@@ -116,7 +144,10 @@ final class Program implements AutoCloseable
     {
         if (!isDetached)
         {
-            waiting.reset(0);
+            if (!isBacklogKept)
+            {
+                waiting.reset(0);
+            }
             send(new DetachedEncoder().wrapAndApplyHeader(message, 0, header)
                 .number(number).reason(reason).text(text).limit());
             isDetached = true;
@@ -127,6 +158,7 @@ final class Program implements AutoCloseable
     {
         if (!isDetached && (isBehind() || !offer(message, 0, length)) && !waiting.append(message, 0, length))
         {
+            isBacklogKept = false;
             detach(DetachReason.TOO_LONG, 0, "more than 1 GiB of replies waits for this program: read them sooner");
         }
     }

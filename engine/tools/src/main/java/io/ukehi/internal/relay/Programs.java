@@ -3,17 +3,20 @@ package io.ukehi.internal.relay;
 import io.aeron.Aeron;
 import io.aeron.CommonContext;
 import io.aeron.ControlledFragmentAssembler;
+import io.aeron.Image;
 import io.aeron.Subscription;
-import io.aeron.exceptions.RegistrationException;
+import io.aeron.exceptions.AeronException;
 import io.ukehi.codecs.relay.DetachReason;
 import io.ukehi.codecs.relay.ReadLevel;
-import org.agrona.CloseHelper;
-import org.agrona.DirectBuffer;
-import org.agrona.collections.IntArrayList;
-
+import io.ukehi.codecs.relay.Source;
+import io.ukehi.push.Position;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+import org.agrona.collections.IntArrayList;
+import org.agrona.concurrent.AgentTerminationException;
 
 /**
  * Reads the stream of requests, and decides which one of the programs on it is served.
@@ -33,15 +36,17 @@ final class Programs implements RequestAdapter.Handler, AutoCloseable
     private static final int FRAGMENT_LIMIT = 256;
     private static final int SHORTEST_TERM = 64 * 1024;
 
-    private final Aeron aeron;
+    private final RelayMemory memory;
     private final Relay.Settings settings;
     private final ControlledFragmentAssembler assembler = new ControlledFragmentAssembler(new RequestAdapter(this));
-    private final Subscription requests;
     /** All whose control publications are open, the oldest first. Most are detached, and have yet to learn why. */
     private final List<Program> all = new ArrayList<>();
     private final List<Program> unopened = new ArrayList<>();
     private final IntArrayList closedSessions = new IntArrayList();
 
+    private Aeron aeron;
+    /** Null while the relay has no media driver. */
+    private Subscription requests;
     /** The program that is served, or will be when the cluster is there; null if there is none. */
     private Program chosen;
     /** Null until the chosen program is resumed. */
@@ -51,10 +56,17 @@ final class Programs implements RequestAdapter.Handler, AutoCloseable
     private long rivalSinceNs;
     private long nowNs;
 
-    Programs(final Aeron aeron, final Relay.Settings settings)
+    Programs(final Relay.Settings settings, final RelayMemory memory)
     {
-        this.aeron = aeron;
         this.settings = settings;
+        this.memory = memory;
+    }
+
+    /** Begins to read requests, also after {@link #close()}. */
+    void listen(final Aeron client)
+    {
+        aeron = client;
+        closedSessions.clear();
         requests = aeron.addSubscription(
             CommonContext.IPC_CHANNEL, settings.streamId(), null, image -> closedSessions.addInt(image.sessionId()));
     }
@@ -63,6 +75,19 @@ final class Programs implements RequestAdapter.Handler, AutoCloseable
     Program chosen()
     {
         return null == chosen || chosen.isDetached() ? null : chosen;
+    }
+
+    /** The shared memory that a program's three streams can come to take. */
+    long streamsLength(final Program program)
+    {
+        return RelayMemory.streamLength(memory.termLength()) + streamLength(program.sessionId) +
+            streamLength(program.commandSessionId);
+    }
+
+    private long streamLength(final int sessionId)
+    {
+        final Image image = requests.imageBySessionId(sessionId);
+        return RelayMemory.streamLength(null == image ? memory.termLength() : image.termBufferLength());
     }
 
     /** From now on the chosen program's requests go there. */
@@ -74,7 +99,7 @@ final class Programs implements RequestAdapter.Handler, AutoCloseable
     int read(final long cycleNs)
     {
         nowNs = cycleNs;
-        return requests.controlledPoll(assembler, FRAGMENT_LIMIT);
+        return null == requests ? 0 : requests.controlledPoll(assembler, FRAGMENT_LIMIT);
     }
 
     /** Opens and closes streams, chooses the program, and sends what waits. Returns work done. */
@@ -102,13 +127,13 @@ final class Programs implements RequestAdapter.Handler, AutoCloseable
 
     private void open(final Program program)
     {
-        final int termLength = program.isDetached() ? SHORTEST_TERM : settings.termLength();
+        final int termLength = program.isDetached() ? SHORTEST_TERM : memory.termLength();
         try
         {
             program.open(aeron.addExclusivePublication(CommonContext.IPC_CHANNEL + "?session-id=" + program.sessionId +
                 "|term-length=" + termLength + "|sparse=true", settings.streamId() + 1));
         }
-        catch (final RegistrationException ex)
+        catch (final AeronException | AgentTerminationException ex)
         {
             // The program hears nothing, and attaches again.
             settings.log().accept("cannot open a stream to a program: " + ex.getMessage());
@@ -253,6 +278,36 @@ final class Programs implements RequestAdapter.Handler, AutoCloseable
     }
 
     @Override
+    public void onSubscribe(
+        final int sessionId, final long id, final Source source, final long topic, final Position from)
+    {
+        if (maySubscribe(sessionId))
+        {
+            attachment.onSubscribe(id, source, topic, from);
+        }
+    }
+
+    @Override
+    public void onUnsubscribe(final int sessionId, final long id)
+    {
+        if (maySubscribe(sessionId))
+        {
+            attachment.onUnsubscribe(id);
+        }
+    }
+
+    private boolean maySubscribe(final int sessionId)
+    {
+        if (null != attachment && sessionId == chosen.sessionId && !chosen.isDetached())
+        {
+            return true;
+        }
+        onBadMessage(sessionId, DetachReason.MALFORMED,
+            "a Subscribe or an Unsubscribe must wait for Resumed, and come on the control publication");
+        return false;
+    }
+
+    @Override
     public void onBadMessage(final int sessionId, final DetachReason reason, final String text)
     {
         final Program known = programOf(sessionId);
@@ -264,5 +319,9 @@ final class Programs implements RequestAdapter.Handler, AutoCloseable
     {
         all.forEach(Program::close);
         CloseHelper.quietClose(requests);
+        requests = null;
+        all.clear();
+        unopened.clear();
+        assembler.clear();
     }
 }

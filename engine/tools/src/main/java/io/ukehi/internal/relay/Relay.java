@@ -1,6 +1,5 @@
 package io.ukehi.internal.relay;
 
-import io.aeron.Aeron;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.ClientTimeoutException;
 import io.ukehi.client.ReplyListener;
@@ -9,15 +8,16 @@ import io.ukehi.client.TwoClustersException;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.client.UkehiClientException;
 import io.ukehi.codecs.relay.DetachReason;
+import io.ukehi.internal.aeron.NetworkException;
+import io.ukehi.internal.client.calls.ProxyCalls;
 import io.ukehi.internal.thread.ThreadGuard;
-import org.agrona.CloseHelper;
-import org.agrona.concurrent.IdleStrategy;
-
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.IntSupplier;
+import org.agrona.concurrent.IdleStrategy;
 
 /**
  * The duty cycle of {@code ukehi relay}: it connects to the cluster as a named sender, and attaches the chosen program
@@ -29,27 +29,31 @@ public final class Relay implements AutoCloseable
      * @param client     makes the settings of each new client, with a sender's name and the given idle strategy. It may
      *                   wait for the cluster with that strategy, too.
      * @param streamId   of the programs' requests. Their replies have the next id.
-     * @param termLength of the streams of replies.
+     * @param termLength of the streams of replies, if the shared memory has room for it.
      * @param log        gets events for the operator.
      */
     public record Settings(
-        Function<IdleStrategy, ClientContext> client, int streamId, int termLength, IdleStrategy idleStrategy,
-        Consumer<String> log)
+        Function<IdleStrategy, ClientContext> client, String directoryName, boolean isDriverExternal, int streamId,
+        int termLength, IdleStrategy idleStrategy, Consumer<String> log)
     {
     }
 
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
+    /** A program that attaches in a loop must not use up the sessions of the cluster. */
+    private static final int MAX_LEFT_SESSIONS = 32;
     private static final ReplyListener NO_REPLIES = (id, outcome, code, index, token, buffer, offset, length) -> {};
 
-    private final Aeron aeron;
     private final Settings settings;
-    private final IntSupplier driver;
+    private final RelayDriver driver;
     private final BooleanSupplier isStopAsked;
-    private final StreamClaim claim;
     private final Programs programs;
     private final ThreadGuard guard;
     private final Runnable noMark = () -> {};
     private final Runnable[] lastSteps = {this::tellFailure};
+    /** When the sessions of earlier attachments expire, the oldest first. */
+    private final Deque<Long> expiriesNs = new ArrayDeque<>();
+    /** Of the latest client, which knows the members; null before the first. */
+    private ProxyCalls latest;
     private Throwable failure;
 
     /** Ends the client's wait for the cluster. */
@@ -58,21 +62,17 @@ public final class Relay implements AutoCloseable
     }
 
     /**
-     * @param aeron  a client without a thread of its own.
-     * @param driver runs the media driver if it is on this thread, and returns work done.
      * @throws IllegalStateException if another relay reads the stream.
+     * @throws NetworkException      if the media driver cannot be launched or used.
      */
-    public Relay(
-        final Aeron aeron, final IntSupplier driver, final Settings settings, final BooleanSupplier isStopAsked)
+    public Relay(final Settings settings, final BooleanSupplier isStopAsked)
     {
-        this.aeron = aeron;
-        this.driver = driver;
         this.settings = settings;
         this.isStopAsked = isStopAsked;
         guard = new ThreadGuard(
             error -> settings.log().accept("cannot tell the programs that the relay ends: " + error));
-        claim = new StreamClaim(aeron, settings.streamId());
-        programs = new Programs(aeron, settings);
+        driver = new RelayDriver(settings);
+        programs = driver.programs;
     }
 
     /**
@@ -80,6 +80,7 @@ public final class Relay implements AutoCloseable
      *
      * @throws SenderException      if another process has taken the name, or the cluster refuses it.
      * @throws UkehiClientException if the settings are wrong, or the members refuse the relay.
+     * @throws NetworkException     if there was no media driver for a minute.
      */
     public void run()
     {
@@ -111,30 +112,47 @@ public final class Relay implements AutoCloseable
 
     private void end(final DetachReason reason, final String text)
     {
-        if (!aeron.isClosed())
-        {
-            programs.detachAll(reason, text);
-            programs.doWork(false);
-        }
+        programs.detachAll(reason, text);
+        programs.doWork(false);
     }
 
     private void connectAndServe()
     {
-        final ClientContext context;
-        final UkehiClient client;
         try
         {
-            context = settings.client().apply(new WhileConnecting());
-            client = UkehiClient.connect(context);
+            final ClientContext context = settings.client().apply(new WhileConnecting());
+            try (UkehiClient client = UkehiClient.open(context))
+            {
+                final ProxyCalls proxy = Attachment.proxyOf(client);
+                if (null != latest)
+                {
+                    proxy.inheritMembers(latest);
+                }
+                latest = proxy;
+                awaitName(client);
+                serve(client, context);
+            }
         }
         catch (final ClientTimeoutException | TwoClustersException ex)
         {
             pause("waits for the cluster: " + ex.getMessage());
-            return;
         }
-        try (client)
+    }
+
+    /** Keeps one client, because a client tries the reported address of a member only after some seconds. */
+    private void awaitName(final UkehiClient client)
+    {
+        while (true)
         {
-            serve(client, context);
+            try
+            {
+                client.sender();
+                return;
+            }
+            catch (final ClientTimeoutException ex)
+            {
+                settings.log().accept("waits for the cluster: " + ex.getMessage());
+            }
         }
     }
 
@@ -166,22 +184,44 @@ public final class Relay implements AutoCloseable
                 return;
             }
             final boolean hasCluster = UkehiClient.State.CONNECTED == client.state();
+            final long nowNs = System.nanoTime();
             // Without the cluster, this client would not know of a successor, from which a new one would take the name.
             if (program != programs.chosen() && hasCluster)
             {
                 if (null != attachment && attachment.hasSent())
                 {
+                    if (attachment.session.isTrusted())
+                    {
+                        expiriesNs.add(nowNs + client.sessionTimeoutNs());
+                    }
                     return;
                 }
-                program = programs.chosen();
+                program = admitted(nowNs);
                 attachment = null == program ? null : new Attachment(program, client, context);
                 programs.attach(attachment);
             }
-            final long nowNs = System.nanoTime();
-            int workCount = programs.read(nowNs) + client.flush();
+            int workCount = readRequests(attachment, nowNs) + client.flush();
             workCount += client.poll(null == attachment ? NO_REPLIES : attachment, attachment);
             settings.idleStrategy().idle(workCount + runStreams(hasCluster, nowNs));
         }
+    }
+
+    /** The program that can be attached now; null if there is none. */
+    private Program admitted(final long nowNs)
+    {
+        expiriesNs.removeIf(expiryNs -> nowNs - expiryNs >= 0);
+        final Program chosen = programs.chosen();
+        return null != chosen && expiriesNs.size() < MAX_LEFT_SESSIONS && driver.admits(chosen, nowNs) ? chosen : null;
+    }
+
+    private int readRequests(final Attachment attachment, final long nowNs)
+    {
+        if (null == attachment)
+        {
+            return programs.read(nowNs);
+        }
+        attachment.session.check(nowNs);
+        return programs.read(nowNs) + attachment.doWork(nowNs);
     }
 
     /**
@@ -212,20 +252,13 @@ public final class Relay implements AutoCloseable
         {
             throw new StopAsked();
         }
-        final int workCount = driver.getAsInt() + aeron.conductorAgentInvoker().invoke();
-        if (aeron.isClosed())
-        {
-            throw new IllegalStateException("the media driver in " + aeron.context().aeronDirectoryName() +
-                " has ended, or has dropped the relay after a long pause: start the relay again");
-        }
-        claim.renew(nowNs);
-        return workCount + programs.doWork(hasCluster);
+        return driver.doWork(hasCluster, nowNs);
     }
 
     @Override
     public void close()
     {
-        CloseHelper.quietCloseAll(programs, claim);
+        driver.close();
     }
 
     private final class WhileConnecting implements IdleStrategy

@@ -10,9 +10,12 @@ import io.ukehi.codecs.relay.MessageHeaderDecoder;
 import io.ukehi.codecs.relay.QueryDecoder;
 import io.ukehi.codecs.relay.ReadLevel;
 import io.ukehi.codecs.relay.ResumeDecoder;
-import org.agrona.DirectBuffer;
-
+import io.ukehi.codecs.relay.Source;
+import io.ukehi.codecs.relay.SubscribeDecoder;
+import io.ukehi.codecs.relay.UnsubscribeDecoder;
+import io.ukehi.push.Position;
 import java.nio.ByteOrder;
+import org.agrona.DirectBuffer;
 
 /** Checks and decodes the whole messages of programs. Nothing in a message makes it read beyond that message. */
 final class RequestAdapter implements ControlledFragmentHandler
@@ -31,6 +34,10 @@ final class RequestAdapter implements ControlledFragmentHandler
         boolean onQuery(
             int sessionId, long id, ReadLevel level, long maxLagNs, DirectBuffer buffer, int offset, int length);
 
+        void onSubscribe(int sessionId, long id, Source source, long topic, Position from);
+
+        void onUnsubscribe(int sessionId, long id);
+
         void onBadMessage(int sessionId, DetachReason reason, String text);
     }
 
@@ -42,6 +49,8 @@ final class RequestAdapter implements ControlledFragmentHandler
     private final ConfirmDecoder confirm = new ConfirmDecoder();
     private final CommandDecoder command = new CommandDecoder();
     private final QueryDecoder query = new QueryDecoder();
+    private final SubscribeDecoder subscribe = new SubscribeDecoder();
+    private final UnsubscribeDecoder unsubscribe = new UnsubscribeDecoder();
 
     RequestAdapter(final Handler handler)
     {
@@ -87,6 +96,13 @@ final class RequestAdapter implements ControlledFragmentHandler
             }
             case ConfirmDecoder.TEMPLATE_ID ->
                 handler.onConfirm(sessionId, confirm.wrapAndApplyHeader(buffer, offset, header).handledNumber());
+            case SubscribeDecoder.TEMPLATE_ID ->
+            {
+                subscribe.wrapAndApplyHeader(buffer, offset, header);
+                onSubscribe(sessionId);
+            }
+            case UnsubscribeDecoder.TEMPLATE_ID ->
+                handler.onUnsubscribe(sessionId, unsubscribe.wrapAndApplyHeader(buffer, offset, header).id());
             case CommandDecoder.TEMPLATE_ID ->
             {
                 command.wrapAndApplyHeader(buffer, offset, header);
@@ -113,6 +129,22 @@ final class RequestAdapter implements ControlledFragmentHandler
         return handler.onQuery(sessionId, query.id(), query.level(), maxLagNs, buffer, offset, length);
     }
 
+    private void onSubscribe(final int sessionId)
+    {
+        final boolean isOfTopic = Source.TOPIC.value() == subscribe.sourceRaw();
+        final long number = isOfTopic ? subscribe.number() : 1;
+        final long index = 0 == number ? subscribe.index() : 0;
+        if (number < 0 || index < 0 || subscribe.sourceRaw() > Source.SESSION.value())
+        {
+            malformed(sessionId, "a subscription has the number " + subscribe.number() + ", index " +
+                subscribe.index() + " and source " + subscribe.sourceRaw() +
+                ": the first two must be 0 or more, and the source one of Source");
+            return;
+        }
+        handler.onSubscribe(sessionId, subscribe.id(), subscribe.source(), subscribe.topic(),
+            new Position(subscribe.history(), index, number));
+    }
+
     private boolean hasRightLength(final DirectBuffer buffer, final int offset, final int length)
     {
         final int blockEnd = HEADER_LENGTH + header.blockLength();
@@ -126,6 +158,10 @@ final class RequestAdapter implements ControlledFragmentHandler
                 length == blockEnd;
             case CommandDecoder.TEMPLATE_ID -> CommandDecoder.BLOCK_LENGTH == header.blockLength() && endsWithBytes;
             case QueryDecoder.TEMPLATE_ID -> QueryDecoder.BLOCK_LENGTH == header.blockLength() && endsWithBytes;
+            case SubscribeDecoder.TEMPLATE_ID -> SubscribeDecoder.BLOCK_LENGTH == header.blockLength() &&
+                length == blockEnd;
+            case UnsubscribeDecoder.TEMPLATE_ID -> UnsubscribeDecoder.BLOCK_LENGTH == header.blockLength() &&
+                length == blockEnd;
             default -> false;
         };
     }

@@ -43,6 +43,11 @@ final class StreamClaim implements AutoCloseable
             LockSupport.parkNanos(RENEW_NS);
             renew(System.nanoTime());
             aeron.conductorAgentInvoker().invoke();
+            if (aeron.isClosed())
+            {
+                // The counters are no longer mapped.
+                throw new IllegalStateException("the media driver has ended while the relay connected to it");
+            }
             if (older.entrySet().stream().anyMatch(
                 other -> counters.getCounterValue(other.getKey()) > other.getValue()))
             {
