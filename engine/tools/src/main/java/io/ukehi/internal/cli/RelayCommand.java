@@ -4,6 +4,7 @@ import io.ukehi.client.ClientContext;
 import io.ukehi.client.SenderException;
 import io.ukehi.internal.cli.common.ClusterOptions;
 import io.ukehi.internal.cli.common.StopSignal;
+import io.ukehi.internal.client.link.ClientErrors;
 import io.ukehi.internal.events.EventLine;
 import io.ukehi.internal.relay.Relay;
 import io.ukehi.once.Sender;
@@ -69,36 +70,40 @@ final class RelayCommand implements Callable<Integer>
         {
             throw new ParameterException(spec.commandLine(), "--stream must be from 1 to " + (Integer.MAX_VALUE - 1));
         }
+        try (StopSignal signal = new StopSignal(); RelayLog log = new RelayLog(System.err::println))
+        {
+            return relay(signal, log);
+        }
+    }
+
+    private int relay(final StopSignal signal, final RelayLog log)
+    {
         final Relay.Settings settings = new Relay.Settings(
-            this::client, directory.toAbsolutePath().toString(), isDriverExternal, streamId,
+            idle -> client(idle, log), directory.toAbsolutePath().toString(), isDriverExternal, streamId,
             cluster.given().conclude().termLength(),
             isNeverSleeping ? new YieldingIdleStrategy() : new BackoffIdleStrategy(0, YIELDS, MIN_PARK_NS, MAX_PARK_NS),
-            RelayCommand::log);
-        try (StopSignal signal = new StopSignal(); Relay relay = new Relay(settings, signal::isAsked))
+            log);
+        try (Relay relay = new Relay(settings, signal::isAsked))
         {
             relay.run();
             return 0;
         }
         catch (final SenderException ex)
         {
-            log(ex.getMessage());
+            log.accept(ex.getMessage());
             return null == ex.successor() ? 1 : EXIT_OVERTAKEN;
         }
     }
 
     /** The first call waits for a member, since only members know whether there are several groups. */
-    private ClientContext client(final IdleStrategy idleStrategy)
+    private ClientContext client(final IdleStrategy idleStrategy, final RelayLog log)
     {
         cluster.idleStrategy(idleStrategy);
-        final ClientContext context = cluster.context().sender(sender);
+        final ClientContext context = cluster.context().sender(sender)
+            .errorHandler(ClientErrors.withoutEndOfDriver(error -> log.accept(EventLine.describe(error))));
         // A client with an IPC endpoint launches a driver for UDP by default, although its settings do not say so.
         final boolean hasOwnDriver =
             context.embeddedDriver() || !ClusterOptions.isSet(ClientContext.EMBEDDED_DRIVER_PROP_NAME);
         return context.useDriverInvoker(hasOwnDriver);
-    }
-
-    private static void log(final String text)
-    {
-        text.lines().forEach(line -> System.err.println(EventLine.printable("ukehi relay: " + line)));
     }
 }
