@@ -79,13 +79,38 @@ class RelaySessionTest extends RelayFixture
         await(Await.polling(() -> assertNull(program.poll()), () -> ends.containsKey(lastSession)));
         assertEquals(SessionEnd.EXPIRED, awaitEnd());
         // Together with the expiry, these heartbeats take longer than a session timeout.
+        assertOnlyHeartbeats(program);
+        program.command(2, "");
+        program.expect("2 APPLIED");
+    }
+
+    @Test
+    void shouldLetAProgramWaitThatHasLeftManySessions()
+    {
+        relay.close();
+        cluster.stop(1);
+        cluster.settings(context -> settings(context).sessionTimeout(Duration.ofHours(1))).start(1);
+        relay = new Running(RelayProgram.STREAM_ID);
+        for (int number = 1; number <= 32; number++)
+        {
+            try (RelayProgram program = attach(number - 1, "resumed " + (number - 1)))
+            {
+                program.command(number, "");
+                program.expect(number + " APPLIED");
+                program.command(number, "");
+                program.expect("NUMBER_TOO_LOW " + number);
+            }
+        }
+        assertOnlyHeartbeats(attach(32));
+    }
+
+    private static void assertOnlyHeartbeats(final RelayProgram program)
+    {
         for (int i = 0; i < 15; i++)
         {
             program.hasCluster = null;
-            awaitHeartbeat(program, true);
+            await(Await.polling(() -> assertNull(program.poll()), () -> Boolean.TRUE.equals(program.hasCluster)));
         }
-        program.command(2, "");
-        program.expect("2 APPLIED");
     }
 
     @Test

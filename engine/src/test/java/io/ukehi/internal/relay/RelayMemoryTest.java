@@ -1,6 +1,8 @@
 package io.ukehi.internal.relay;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.driver.MediaDriver;
 import io.ukehi.internal.relay.RelayMemory.Verdict;
@@ -25,6 +27,8 @@ class RelayMemoryTest
     {
         free = freeMiB;
         memory.fit(driver);
+        free /= 2;
+        memory.fit(driver);
         assertEquals(termKiB * 1024, memory.termLength());
         assertEquals(termKiB * 1024, driver.ipcTermBufferLength());
         assertEquals(warnings, log.size());
@@ -38,7 +42,9 @@ class RelayMemoryTest
         free = 8;
         assertEquals(Verdict.WAIT, memory.admit(9 * MEBIBYTE, 0));
         assertEquals(Verdict.LAUNCH_AGAIN, memory.admit(9 * MEBIBYTE, RelayMemory.REMOVAL_NS));
+        assertTrue(memory.isUsedUp());
         memory.fit(driver);
+        assertFalse(memory.isUsedUp());
         assertEquals(Verdict.REFUSE, memory.admit(9 * MEBIBYTE, RelayMemory.REMOVAL_NS));
         assertEquals(Verdict.SERVE, memory.admit(8 * MEBIBYTE, 0));
     }

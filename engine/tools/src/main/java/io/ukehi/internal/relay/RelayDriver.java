@@ -24,6 +24,8 @@ final class RelayDriver implements AutoCloseable
     /** The program that {@link #admits} was last asked about, and since when. */
     private Program applicant;
     private long applicantSinceNs;
+    /** When the relay last had a program, or looked whether another could come. */
+    private long roomKnownNs = System.nanoTime();
 
     RelayDriver(final Relay.Settings settings)
     {
@@ -76,8 +78,7 @@ final class RelayDriver implements AutoCloseable
         final RelayMemory.Verdict verdict = memory.admit(length, nowNs - applicantSinceNs);
         if (RelayMemory.Verdict.LAUNCH_AGAIN == verdict)
         {
-            driver.giveUp(new IllegalStateException(
-                "that removes the streams of earlier programs, because " + memory.describeLack(length)));
+            launchAgain();
         }
         else if (RelayMemory.Verdict.REFUSE == verdict)
         {
@@ -97,7 +98,30 @@ final class RelayDriver implements AutoCloseable
             return workCount;
         }
         claim.renew(nowNs);
+        keepRoomForNextProgram(nowNs);
         return workCount + programs.doWork(hasCluster);
+    }
+
+    private void keepRoomForNextProgram(final long nowNs)
+    {
+        if (null != programs.chosen())
+        {
+            roomKnownNs = nowNs;
+        }
+        else if (nowNs - roomKnownNs >= RelayMemory.REMOVAL_NS)
+        {
+            roomKnownNs = nowNs;
+            if (memory.isUsedUp())
+            {
+                launchAgain();
+            }
+        }
+    }
+
+    private void launchAgain()
+    {
+        driver.giveUp(new IllegalStateException(
+            "the streams of earlier programs leave too little shared memory. " + RelayMemory.ADVICE));
     }
 
     @Override

@@ -30,15 +30,15 @@ final class RelayMemory
     /** Control, commands and replies. */
     private static final int STREAMS = 3;
 
-    private final int wantedTermLength;
     private final LongSupplier usableLength;
     private final Consumer<String> log;
     private int termLength;
+    private boolean isTermLengthChosen;
+    /** Whether the present driver may have streams of earlier programs. */
     private boolean hasServed;
 
     RelayMemory(final int wantedTermLength, final LongSupplier usableLength, final Consumer<String> log)
     {
-        this.wantedTermLength = wantedTermLength;
         this.usableLength = usableLength;
         this.log = log;
         termLength = wantedTermLength;
@@ -50,14 +50,24 @@ final class RelayMemory
         return termLength;
     }
 
-    /** Chooses the term length of a new driver. The relay's client has a driver too, mostly in the same memory. */
+    /** Later drivers get the first one's term length, so that a message that could pass once always can. */
     void fit(final MediaDriver.Context driver)
+    {
+        if (!isTermLengthChosen)
+        {
+            isTermLengthChosen = true;
+            chooseTermLength();
+        }
+        hasServed = false;
+        driver.ipcTermBufferLength(termLength);
+    }
+
+    /** The relay's client has a driver too, mostly in the same memory. */
+    private void chooseTermLength()
     {
         final long usable = usableLength.getAsLong();
         final long fixed = SharedMemory.driverLength(1) + ClientDriver.NEEDED_LENGTH;
-        final long needed = fixed + STREAMS * streamLength(wantedTermLength);
-        termLength = wantedTermLength;
-        hasServed = false;
+        final long needed = fixed + STREAMS * streamLength(termLength);
         if (usable < needed)
         {
             // A program that attaches again should not have to wait for the removal of its old streams.
@@ -70,7 +80,6 @@ final class RelayMemory
                 usable / MEBIBYTE + " MiB are free. So its streams carry messages of at most " +
                 FrameDescriptor.computeMaxMessageLength(termLength) + " bytes. " + ADVICE);
         }
-        driver.ipcTermBufferLength(termLength);
     }
 
     static long streamLength(final int termLength)
@@ -84,7 +93,7 @@ final class RelayMemory
      */
     Verdict admit(final long length, final long waitedNs)
     {
-        // Streams of earlier programs must leave room for the client's streams, and for opening the next program's.
+        // Streams of earlier programs must leave room for the client's streams to grow.
         final long spare = hasServed ? Math.min(length, ClientDriver.NEEDED_LENGTH * 3 / 4) : 0;
         if (usableLength.getAsLong() >= length + spare)
         {
@@ -92,6 +101,12 @@ final class RelayMemory
             return Verdict.SERVE;
         }
         return waitedNs < REMOVAL_NS ? Verdict.WAIT : hasServed ? Verdict.LAUNCH_AGAIN : Verdict.REFUSE;
+    }
+
+    /** Whether earlier programs have left so little that the driver would not even open the next one's streams. */
+    boolean isUsedUp()
+    {
+        return hasServed && usableLength.getAsLong() < streamLength(termLength);
     }
 
     String describeLack(final long length)
