@@ -109,6 +109,7 @@
                                 <source>../src/examples/order-book/src/main/java</source>
                                 <source>../src/examples/topic-link/src/main/java</source>
                                 <source>../src/examples/relay-counter/src/main/java</source>
+                                <source>../src/examples/relay-gateway/src/main/java</source>
                             </sources>
                         </configuration>
                     </execution>

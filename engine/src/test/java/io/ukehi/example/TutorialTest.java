@@ -34,7 +34,8 @@ class TutorialTest
         final Matcher version =
             Pattern.compile("<version>(.+?)<").matcher(Files.readString(examples.resolve("pom.xml")));
         assertTrue(version.find());
-        for (final String name : List.of("wallet", "ledger", "order-book", "topic-link", "relay-counter"))
+        for (final String name : List.of(
+            "wallet", "ledger", "order-book", "topic-link", "relay-counter", "relay-gateway"))
         {
             final String pom = Files.readString(examples.resolve(name).resolve("pom.xml"));
             assertTrue(pom.contains("ukehi.version>" + version.group(1)), name);

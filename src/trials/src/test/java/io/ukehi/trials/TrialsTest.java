@@ -40,6 +40,14 @@ class TrialsTest
         assertGood("relay-kills.sh", "each once and in order", directory);
     }
 
+    @Test
+    @Tag("long")
+    @Timeout(value = TIMEOUT_MINUTES + 1, unit = TimeUnit.MINUTES)
+    void shouldRelayEachFillOnceThroughKills(@TempDir final Path directory) throws Exception
+    {
+        assertGood("relay-gateway.sh", "each once and in order", directory);
+    }
+
     private static void assertGood(final String script, final String verdict, final Path directory) throws Exception
     {
         final Path output = directory.resolve("output.txt");
