@@ -109,6 +109,6 @@ class RelayCommandTest
         final Path file = Files.createFile(directory.resolve("precious"));
         final String said =
             Tool.run(exitCode, ("relay -e 1=localhost:1 --aeron-dir " + directory + " " + options).split(" "));
-        assertTrue(said.contains(complaint) && Files.exists(file), said);
+        assertTrue(said.contains(complaint) && !said.contains("Exception") && Files.exists(file), said);
     }
 }

@@ -2,6 +2,7 @@ package io.ukehi.internal.cli;
 
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.SenderException;
+import io.ukehi.internal.aeron.NetworkException;
 import io.ukehi.internal.cli.common.ClusterOptions;
 import io.ukehi.internal.cli.common.StopSignal;
 import io.ukehi.internal.client.link.ClientErrors;
@@ -92,6 +93,11 @@ final class RelayCommand implements Callable<Integer>
         {
             log.accept(ex.getMessage());
             return null == ex.successor() ? 1 : EXIT_OVERTAKEN;
+        }
+        catch (final NetworkException ex)
+        {
+            // The commands print this type as one line.
+            throw new IllegalStateException(ex.getMessage(), ex);
         }
     }
 
