@@ -155,7 +155,7 @@ class ArchitectureTest
         "internal.cli.load,     'client codecs.client kv raft statemachine tap internal', 'agrona histogram json " +
             "management picocli'",
         "internal.cli.trial,    'check client codecs.client kv log raft statemachine tap internal', 'agrona histogram'",
-        "internal.relay,        'client once push codecs.client codecs.relay internal.aeron internal.client " +
+        "internal.relay,        'client once push raft codecs.client codecs.relay internal.aeron internal.client " +
             "internal.events internal.report internal.shm internal.thread', 'agrona aeron'",
         "cli,                   'internal.cli', ''",
         "codecs,                '', 'agrona'",
