@@ -2,7 +2,6 @@
 # The gateway example sends 100,000 orders to the order book example through a relay, while the leader, the relay and
 # the gateway are each killed five times. The gateway ends with an error unless each fill comes once and in order.
 . "$(dirname "$0")/../lib/common.bash"
-needs curl
 orders=100000
 export UKEHI_CLIENT_ENDPOINTS=$(clients 1 2 3) UKEHI_CLUSTER_ID=$PORT
 export UKEHI_ELECTION_TIMEOUT_MIN=400ms UKEHI_ELECTION_TIMEOUT_MAX=800ms
@@ -26,10 +25,18 @@ launch()
     pids[$1]=$!
 }
 fills() { echo $(($(od -An -td8 -j8 -N8 progress 2> /dev/null) + 0)); }
+# The example has no HTTP endpoint, but prints each change of its role.
 find_leader()
 {
-    is_back 1 && is_back 2 && is_back 3 || return
-    for leader in 1 2 3; do status "$leader" | grep -qiE '"role": ?"leader"' && return; done
+    leader=
+    for id in 1 2 3; do
+        case $(sed -n "s/.*process ${pids[$id]}: \([A-Z_]*\)$/\1/p" "$id.log" | tail -n 1) in
+            LEADER) leader=$id ;;
+            FOLLOWER) ;;
+            *) return 1 ;;
+        esac
+    done
+    [ -n "$leader" ]
 }
 
 # Waits for more fills than can have been on their way, so that the next kill comes while fills arrive.
