@@ -50,7 +50,7 @@ class RelayMessagesTest extends RelayFixture
                 services.publish(RelayProgram.TOPIC, buffer, offset, length);
                 return;
             }
-            for (int i = 0; i < 20; i++)
+            for (int i = 0; i < 150; i++)
             {
                 services.push(header.sessionId(), new UnsafeBuffer(bytesOf(LONG)), 0, LONG.length());
             }
@@ -148,10 +148,10 @@ class RelayMessagesTest extends RelayFixture
         program.subscribe(1, Source.SESSION, 0, 0, 0);
         program.expect("#1 STARTED 1");
         program.command(1, "bye");
-        // The messages do not fit into the program's stream, so some still wait when it is detached.
+        // The messages exceed the program's stream and the relay's window, so some still wait when it is detached.
         await(() -> relay.log.stream().anyMatch(line -> line.contains("has closed its session")));
         assertEquals(
-            IntStream.rangeClosed(1, 20).mapToObj(number -> "#1 " + number + " " + LONG).toList(),
+            IntStream.rangeClosed(1, 150).mapToObj(number -> "#1 " + number + " " + LONG).toList(),
             Stream.generate(program::next).takeWhile(line -> !line.startsWith("CLUSTER_LOST"))
                 .filter(line -> line.startsWith("#")).toList());
     }

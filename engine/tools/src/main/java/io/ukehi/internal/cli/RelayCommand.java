@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
 /** {@code ukehi relay}: the options and the exit codes of a {@link Relay}. */
 @Command(
     name = "relay",
-    description = "Lets a program in any language send commands and queries through Aeron IPC.",
+    description = "Lets a program in any language send commands and queries, and get messages, through Aeron IPC.",
     footer = "Exits with 3 if another process has taken the sender's name.")
 final class RelayCommand implements Callable<Integer>
 {

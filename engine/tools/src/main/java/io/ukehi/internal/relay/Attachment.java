@@ -71,7 +71,7 @@ final class Attachment implements ReplyListener, QueryListener
         session = new ProgramSession(program, proxy, client.sessionTimeoutNs());
         freshQueries = new QueryQueue(program, proxy, settings.messageTimeoutNs());
         staleQueries = new QueryQueue(program, proxy, settings.messageTimeoutNs());
-        subscriptions = new Subscriptions(program, proxy.pushes());
+        subscriptions = new Subscriptions(program, proxy);
         numbers = new long[BitUtil.findNextPositivePowerOfTwo(settings.maxOutstanding())];
         final Sender sender = client.sender();
         lastInherited = sender.lastApplied();

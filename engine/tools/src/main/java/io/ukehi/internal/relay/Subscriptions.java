@@ -4,6 +4,7 @@ import io.ukehi.codecs.relay.DetachReason;
 import io.ukehi.codecs.relay.MessageEncoder;
 import io.ukehi.codecs.relay.NoticeKind;
 import io.ukehi.codecs.relay.Source;
+import io.ukehi.internal.client.calls.ProxyCalls;
 import io.ukehi.internal.client.reads.PushReceiver;
 import io.ukehi.internal.client.reads.PushSubscriptions;
 import io.ukehi.push.OtherHistoryException;
@@ -25,21 +26,24 @@ final class Subscriptions
     private static final long PROBLEM_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final Program program;
+    private final ProxyCalls client;
     private final PushSubscriptions pushes;
     private final List<Feed> feeds = new ArrayList<>();
     private long problemsCheckedNs = System.nanoTime();
-    private boolean hasHadSession;
+    /** Null until the program has subscribed to its session. */
+    private Feed ofSession;
 
-    Subscriptions(final Program program, final PushSubscriptions pushes)
+    Subscriptions(final Program program, final ProxyCalls client)
     {
         this.program = program;
-        this.pushes = pushes;
+        this.client = client;
+        this.pushes = client.pushes();
     }
 
     void subscribe(final long id, final Source source, final long topic, final Position from)
     {
         final boolean isOfSession = Source.SESSION == source;
-        if (feeds.size() >= MAX_COUNT || isOfSession && hasHadSession || null != feedOf(id))
+        if (feeds.size() >= MAX_COUNT || isOfSession && null != ofSession || null != feedOf(id))
         {
             program.detach(DetachReason.MALFORMED, 0, "subscription " + id + " is refused: a program may have " +
                 MAX_COUNT + " subscriptions with different ids, and may subscribe to its session once");
@@ -50,7 +54,7 @@ final class Subscriptions
         feeds.add(feed);
         if (isOfSession)
         {
-            hasHadSession = true;
+            ofSession = feed;
             program.keepBacklog();
         }
     }
@@ -79,7 +83,8 @@ final class Subscriptions
         for (int i = 0; i < feeds.size(); i++)
         {
             final Feed feed = feeds.get(i);
-            feed.receiver.pause(isPaused);
+            // The cluster does not keep the last messages of a closed session until a slow program has room.
+            feed.receiver.pause(isPaused && !(feed == ofSession && client.isShutOut()));
             if (feed.receiver.isAccepted())
             {
                 feed.start(feed.receiver.nextNumber());

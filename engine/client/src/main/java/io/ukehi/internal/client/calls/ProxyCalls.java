@@ -41,6 +41,12 @@ public final class ProxyCalls
         return core.session().lifecycle().id();
     }
 
+    /** Whether the state machine has closed the session, whose last messages may still be on their way. */
+    public boolean isShutOut()
+    {
+        return core.session().isShutOut();
+    }
+
     /** Unlike the API, it returns subscriptions that can be paused. */
     public PushSubscriptions pushes()
     {

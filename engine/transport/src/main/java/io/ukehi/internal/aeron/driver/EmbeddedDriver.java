@@ -133,7 +133,8 @@ public final class EmbeddedDriver implements AutoCloseable
         AgentRunner.startOnThread(runner, threads::newThread);
         return () ->
         {
-            runner.close();
+            // An interrupt would let the driver unmap its counters while a name is still being looked up.
+            runner.close(Integer.MAX_VALUE, null);
             // An Error ends the thread before it closes anything. With Agrona 2.4 the thread may also still run.
             if (runner.isClosed())
             {

@@ -57,7 +57,7 @@ final class SealCheck
     }
 
     /**
-     * Runs the test, unless this process has passed it. Any thread.
+     * Runs the test, unless security has started in this process before. Any thread.
      *
      * @throws IllegalStateException if security must not start.
      */
@@ -81,8 +81,11 @@ final class SealCheck
             {
                 throw new IllegalStateException("security does not start, because its self-test with Aeron " +
                     AeronVersions.driverVersion() + " has failed: " + ex.getMessage() + ". Use the original jars of " +
-                    "Aeron " + AeronVersions.TESTED_NAMES, ex);
+                    "Aeron " + AeronVersions.TESTED_NAMES + (test.hasLeaked ? "" :
+                    ", or give the test UDP at " + Wiretap.HOST + " and 12 MiB in a writable aeron.dir"), ex);
             }
+            System.getLogger("io.ukehi").log(System.Logger.Level.WARNING,
+                "security starts without its self-test, which this version of Aeron has passed elsewhere: " + ex);
         }
         finally
         {
