@@ -55,6 +55,8 @@ final class Retention
     /** The free bytes and those of this group's files, at the look with the most of both since the last poll. */
     private long bestFreeLength;
     private long bestOwnLength;
+    /** The greatest sum of both in this run. */
+    private long greatestSpace;
     /** Free bytes of the disk at the last look. */
     long freeLength = Long.MAX_VALUE;
     /** Null if the member has no archive. */
@@ -95,6 +97,12 @@ final class Retention
         return space;
     }
 
+    /** The bytes that would be free if other programs gave back what they have taken during this run. */
+    long regainableLength()
+    {
+        return greatestSpace - log.diskLength() - store.diskLength();
+    }
+
     /** A member with a full disk is out of service. The limits of the others need not follow it down. */
     private void noteSpace()
     {
@@ -104,6 +112,7 @@ final class Retention
         {
             bestOwnLength = ownLength;
             bestFreeLength = freeLength;
+            greatestSpace = Math.max(greatestSpace, ownLength + freeLength);
         }
     }
 

@@ -8,16 +8,19 @@ import java.util.concurrent.atomic.AtomicLong;
  * Keeps the log from taking the room of the next snapshot. Only a snapshot frees log, so a disk without room for one
  * would stay full for good. The log therefore counts as full a little earlier, which also makes the snapshot due.
  * <p>
- * That would be in vain if the snapshot cannot fit anyway. So the log goes on if less is free than a snapshot needs
- * without its request keys, which expire. Duty-cycle thread; allocates nothing.
+ * If another program has taken that room, the log may still grow to a quarter of the snapshot's length. The limits
+ * leave that much to spare, so the snapshot fits again when the program gives the room back. Duty-cycle thread;
+ * allocates nothing.
  */
 final class SnapshotReserve
 {
-    /** The present segment and the prepared one take entries even when the log is full. */
-    private static final int OPEN_SEGMENTS = 2;
+    /** The present segment, the next one and the entries in flight may all grow the state before the log is full. */
+    private static final int GROWTH_SEGMENTS = 3;
 
     /** The sum of {@link #share} over the groups on this disk, each of which leaves that much free. */
     AtomicLong ofAllGroups = new AtomicLong();
+    /** As {@link Retention#regainableLength()}. */
+    long regainableLength;
 
     private final RaftLog log;
     private final SnapshotLength length;
@@ -71,16 +74,19 @@ final class SnapshotReserve
         log.reserve(0, lastLength + log.diskLength(), false);
     }
 
-    /** @param haveKeysExpired whether entries would now remove keys, so that the log may have the room of those. */
+    /** @param haveKeysExpired whether entries would now remove keys, so that the log may have their room. */
     void beforeSnapshot(final long freeLength, final boolean haveKeysExpired)
     {
         final long expected = length.expected() + error;
         final long least = expected - length.keysLength;
+        if (wasFull && haveKeysExpired && regainableLength < length.expected())
+        {
+            reserve(least, least, freeLength);
+            return;
+        }
         // A state of unknown size may have grown.
-        final long growth =
-            Math.clamp(length.growth(), 0, OPEN_SEGMENTS * segmentLength) + (length.stateSize < 0 ? least / 4 : 0);
-        reserve(wasFull ? least : least / 2, wasFull && haveKeysExpired ? least : expected + expected / 8 + growth,
-            freeLength);
+        final long growth = GROWTH_SEGMENTS * segmentLength + (length.stateSize < 0 ? least / 4 : 0);
+        reserve(wasFull ? least : least / 2, expected + expected / 8 + growth, freeLength);
     }
 
     /** @param logLength between the last snapshot and this one. */
@@ -90,7 +96,8 @@ final class SnapshotReserve
         final long left =
             Math.max(0, frozenLength + error - writtenLength) + Math.max(frozenLength, writtenLength) / 8;
         // This snapshot frees only that log and the one before. The next one must fit too.
-        final long forNext = Math.max(0, length.growth() - Math.max(0, logLength - OPEN_SEGMENTS * segmentLength));
+        final long freed = Math.max(0, logLength - segmentLength);
+        final long forNext = Math.max(0, length.growth() + GROWTH_SEGMENTS * segmentLength - freed);
         reserve(Math.max(0, frozenLength - frozenKeysLength - writtenLength) / 2, left + forNext, freeLength);
     }
 
@@ -98,7 +105,8 @@ final class SnapshotReserve
     {
         final long own = expected + overhead;
         final long most = own + share(freeLength < least ? 0 : own);
-        log.reserve(Math.max(1, least), most, freeLength < most);
+        final boolean isLogShort = log.diskLength() < length.expected() / 4;
+        log.reserve(isLogShort ? Math.max(1, least) : 1, most, freeLength < most);
     }
 
     /** Returns the shares of the other groups. */
