@@ -104,7 +104,7 @@ class ArchitectureTest
         "internal.inspect,      'log internal.storage internal.segment internal.log internal.raft', 'agrona'",
         "internal.backup,       'internal.snapshot', ''",
         "internal.archive,      'log internal.storage internal.segment internal.log internal.snapshot " +
-            "internal.backup internal.raft internal.inspect', 'agrona'",
+            "internal.backup internal.raft internal.inspect fencing', 'agrona'",
         "internal.raft,         'raft', 'agrona'",
         "internal.consensus,    'fencing raft internal.raft', 'agrona'",
         "internal.statemachine, 'once raft statemachine internal.raft internal.timing codecs.entry', 'agrona'",

@@ -3,7 +3,6 @@ package io.ukehi.internal.archive;
 import io.ukehi.internal.log.ParentFile;
 import io.ukehi.internal.raft.ClockRecord;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -117,7 +116,7 @@ final class NoteKeeper
             {
                 publish(successor, Notes.nameOfAfter(identity, lastIndex));
             }
-            catch (final AccessDeniedException ignore)
+            catch (final IOException ignore)
             {
                 // The entries matter more. Without the note, a restore asks which history is meant.
             }
