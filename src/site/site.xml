@@ -22,7 +22,7 @@
             <item name="Tutorial" href="tutorial.html"/>
         </menu>
         <menu name="Write a state machine">
-            <item name="Typed machines" href="typed.html"/>
+            <item name="Typed state machines" href="typed.html"/>
             <item name="State machines on buffers" href="buffers.html"/>
             <item name="Test your state machine" href="test-your-machine.html"/>
             <item name="Changing your state machine" href="changing.html"/>

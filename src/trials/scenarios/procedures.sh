@@ -66,7 +66,7 @@ founders()
     voters_are "$@"
     for id; do settings[$id]=UKEHI_MEMBERS=$(members "$@"); done
 }
-# Starts a node as membership.md says in "A new machine": newcomer ID [SETTING=VALUE]
+# Starts a node as membership.md says in "A new host": newcomer ID [SETTING=VALUE]
 newcomer()
 {
     settings[$1]="UKEHI_MEMBERS=$(members "$1") UKEHI_JOINING=true ${2:-}"
@@ -132,7 +132,7 @@ find_leader()
     mapfile -t followers < <(printf '%s\n' "${ids[@]}" | grep -vx "$leader")
 }
 
-# recovery.md, "A machine has lost its disk": replace ID
+# recovery.md, "A host has lost its disk": replace ID
 replace()
 {
     rm -rf "$1"
@@ -216,7 +216,7 @@ final_check()
     check_state
 }
 
-# changing.md, "Accept a difference". The payments before the snapshot keep their fees, and the later ones change.
+# changing.md, "Accept a divergence". The payments before the snapshot keep their fees, and the later ones change.
 procedure_accept()
 {
     begin_cluster

@@ -4,7 +4,7 @@
     const root = new URL("..", document.currentScript.src);
     const headings = [...document.querySelectorAll("#bodyColumn h1, #bodyColumn h2, #bodyColumn h3")];
 
-    // The names that links have in the repository, as in "#a-new-machine".
+    // The names that links have in the repository, as in "#a-new-host".
     for (const heading of headings) {
         heading.id = heading.textContent.toLowerCase().replace(/[^\p{L}\p{N} _-]/gu, "").replaceAll(" ", "-");
     }
