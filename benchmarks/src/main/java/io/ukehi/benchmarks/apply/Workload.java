@@ -17,6 +17,10 @@ public enum Workload
     /** Keyed payments with nested records, an enumeration, a time, a decimal, and keys that are records. */
     NESTED(1_000_000),
 
+    /** New orders, payments and deliveries of a wholesaler with one warehouse: composite keys and wide rows. */
+    ORDER_ENTRY(OrderInput.ofFullWarehouse().rowCount()),
+    /** The same, with new orders alone. */
+    NEW_ORDER(ORDER_ENTRY.rows),
     /** A typed machine that computes its keys, so that no row can be fetched ahead. */
     UNFORESEEN(1_000_000),
 
@@ -84,10 +88,15 @@ public enum Workload
         return SNAPSHOTS == this || STORE_SNAPSHOTS == this || DAMAGED == this;
     }
 
-    /** A busy member takes a snapshot of a million rows about once in the longer of the two numbers. */
+    /** A busy member takes a snapshot of a million rows about once in the highest of these numbers. */
     public int commandsInTurn()
     {
-        return SNAPSHOTS == this || STORE_SNAPSHOTS == this ? 365_056 : 51_200;
+        return switch (this)
+        {
+            case SNAPSHOTS, STORE_SNAPSHOTS -> 365_056;
+            case ORDER_ENTRY, NEW_ORDER -> 2048;
+            default -> 51_200;
+        };
     }
 
     /** Returns the commands; null for {@link #LEDGER}, which has its own. */
@@ -97,6 +106,7 @@ public enum Workload
         {
             case WALLET, SNAPSHOTS, SMALL_WALLET -> WalletCommands.of(rows);
             case NESTED -> Bank.commands(rows);
+            case ORDER_ENTRY, NEW_ORDER -> OrderInput.ofFullWarehouse().commands(ORDER_ENTRY == this);
             case UNFORESEEN, SCANS -> Counters.commands(rows, SCANS == this);
             case BYTES, SMALL_BYTES -> ByteCommands.transfers(rows);
             case STORE, SMALL_STORE, STORE_SNAPSHOTS -> ByteCommands.puts(rows);
