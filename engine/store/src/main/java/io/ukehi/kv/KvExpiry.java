@@ -32,7 +32,7 @@ final class KvExpiry
     {
         this.store = store;
         this.arena = store.arena();
-        this.index = new Tree(arena);
+        this.index = Tree.newIndex(arena);
     }
 
     void start(final Services newServices)

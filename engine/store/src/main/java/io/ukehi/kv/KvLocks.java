@@ -39,7 +39,7 @@ final class KvLocks
     KvLocks(final Arena arena)
     {
         this.arena = arena;
-        this.index = new Tree(arena);
+        this.index = Tree.newIndex(arena);
     }
 
     /** Forgets the index, because the arena was emptied. */

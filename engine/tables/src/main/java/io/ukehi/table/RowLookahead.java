@@ -197,6 +197,12 @@ final class RowLookahead implements Lookahead
         }
     }
 
+    /** Whether the present command is a sample, of whose keys none may be left out. */
+    boolean isSampling()
+    {
+        return isSampling;
+    }
+
     /** The machine looks for a key. */
     void onSearch(final Rows table, final RowKey searched, final long hash)
     {

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -94,6 +95,33 @@ class RowCacheTest
             assertNull(get(machine.table, name(2)));
             assertNull(get(machine.table, name(3)));
             assertNull(get(machine.all.get(1), name(1)));
+        }
+    }
+
+    @Test
+    void shouldSearchFromTheRootOnceForAMissingKeyThatIsThenPut()
+    {
+        try (ScriptedMachine machine = new ScriptedMachine())
+        {
+            machine.command(() -> IntStream.range(100, 1000).forEach(i -> put(machine.table, name(i), name(i))));
+            final long before = machine.tables().find(1).tree.descents();
+            IntStream.of(2005, 8005, 4005, 6005).forEach(i -> machine.command(() ->
+            {
+                assertEquals(BufferTable.NOT_FOUND, machine.table.valueLength(ScriptedMachine.wrap(name(i)), 1, 12));
+                put(machine.table, name(i), name(i));
+            }));
+            assertEquals(before + 4, machine.tables().find(1).tree.descents());
+        }
+    }
+
+    @Test
+    void shouldInsertMostRowsOfARunWithoutASearchFromTheRoot()
+    {
+        try (ScriptedMachine machine = new ScriptedMachine())
+        {
+            machine.command(() -> put(machine.table, name(9), name(9)));
+            machine.command(() -> IntStream.range(1000, 2000).forEach(i -> put(machine.table, name(i), name(i))));
+            assertTrue(machine.tables().find(1).tree.descents() < 200);
         }
     }
 }

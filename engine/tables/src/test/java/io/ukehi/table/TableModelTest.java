@@ -1,20 +1,5 @@
 package io.ukehi.table;
 
-import io.ukehi.internal.table.TreeVerifier;
-import io.ukehi.table.RefusedException.Reason;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.Set;
-import java.util.SplittableRandom;
-import java.util.TreeMap;
-import java.util.function.Predicate;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-
 import static io.ukehi.table.ScriptedMachine.bytes;
 import static io.ukehi.table.ScriptedMachine.get;
 import static io.ukehi.table.ScriptedMachine.key;
@@ -27,6 +12,22 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ukehi.internal.table.TreeVerifier;
+import io.ukehi.table.RefusedException.Reason;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /**
  * Compares tables with {@link TreeMap}s under random commands, refusals and limits. Meanwhile one machine writes
@@ -42,6 +43,7 @@ class TableModelTest
     private ScriptedMachine machine;
     private ScriptedMachine calm;
     private int keyCount;
+    private boolean areKeysComposite;
     private int valueLength;
     private long limit;
     private long modelSize;
@@ -62,6 +64,13 @@ class TableModelTest
             seen.keySet());
     }
 
+    @Test
+    void shouldDoWhatTreeMapsDoWithCompositeKeys()
+    {
+        areKeysComposite = true;
+        shouldDoWhatTreeMapsDo();
+    }
+
     @Tag("long")
     @Tag("slow")
     @Test
@@ -69,6 +78,7 @@ class TableModelTest
     {
         for (int seed = 1; seed <= 3; seed++)
         {
+            areKeysComposite = 3 == seed;
             run(seed, 200 * seed, 120_000 / seed, 500);
         }
         assertTrue(seen.containsKey("moved during a snapshot"), seen::toString);
@@ -181,12 +191,24 @@ class TableModelTest
                 case 0, 1 -> assertArrayEquals(model.get(index).get(key), get(table, key));
                 case 2, 3 -> assertEquals(null != set(index, key, null), remove(table, key));
                 case 4 -> walk(table, index, random);
+                case 5 -> putRun(table, index, random);
                 default -> putRandom(table, index, key, random);
             }
         }
         if (isRefused)
         {
             throw NO;
+        }
+    }
+
+    /** Puts composite keys that follow each other, as the lines of an order do. */
+    private void putRun(final BufferTable table, final int index, final SplittableRandom random)
+    {
+        final int first = random.nextInt(keyCount);
+        final int count = areKeysComposite ? random.nextInt(12) : 1;
+        for (int i = 0; i < count; i++)
+        {
+            putRandom(table, index, keyOf((first + i) % keyCount), random);
         }
     }
 
@@ -218,10 +240,20 @@ class TableModelTest
         return null == value ? 0 : key.length + value.length + BufferTable.ROW_OVERHEAD;
     }
 
-    /** Keys are often prefixes of each other, have the lowest and the highest byte, or differ after eight bytes. */
     private byte[] randomKey(final SplittableRandom random)
     {
-        final int number = random.nextInt(keyCount);
+        return keyOf(random.nextInt(keyCount));
+    }
+
+    /** Keys are often prefixes of each other, have the lowest and the highest byte, or differ after eight bytes. */
+    private byte[] keyOf(final int number)
+    {
+        if (areKeysComposite)
+        {
+            final ByteBuffer parts =
+                ByteBuffer.allocate(20).putInt(-1).putInt(number / 300).putLong(number / 45).putInt(number % 45);
+            return Arrays.copyOf(parts.array(), 0 == number % 50 ? number / 50 % 20 : 20);
+        }
         final String digits = 0 == number ? "" : (0 == number % 3 ? "111111111" : "") + Integer.toString(number - 1, 4);
         final byte[] key = new byte[digits.length()];
         for (int i = 0; i < key.length; i++)

@@ -27,7 +27,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class RowCache
 {
     /** The most hashes for one {@link #fetch()}. The CPU's cache keeps their rows until they are used. */
-    public static final int MAX_FETCHED = 256;
+    public static final int MAX_FETCHED = 1024;
 
     private static final int SHARD_BITS = 10;
     private static final int SHARDS = 1 << SHARD_BITS;

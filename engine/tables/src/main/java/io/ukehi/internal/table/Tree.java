@@ -7,7 +7,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * A B+ tree over the records of an {@link Arena}, in unsigned byte order of their keys, on {@link TreeNodes}.
  * <p>
- * Each node has the first eight bytes of its keys, so that most steps of a search stay within the node. An inner node
+ * Each node has eight bytes of each of its keys, so that most steps of a search stay within the node. An inner node
  * has no copies of keys. It refers to the least record below each child, and is updated when the first slot of a leaf
  * changes. An index has a number in place of these bytes, and so orders records by number, then by key.
  * <p>
@@ -16,7 +16,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * history, but has no effect on results.
  * <p>
  * An operation begins with {@link #locate}, which remembers the path; {@link #insert}, {@link #replace} and
- * {@link #remove} act where it ended. O(log n); allocates nothing on the heap. Owned by one thread.
+ * {@link #remove} act where it ended. While searches keep ending in the same leaf, as for the lines of one order, the
+ * next one tries that leaf first. O(log n); allocates nothing on the heap. Owned by one thread.
  */
 public final class Tree
 {
@@ -25,6 +26,12 @@ public final class Tree
 
     // Instead of a depth: the tree has changed since the last search.
     private static final int NOT_LOCATED = -1;
+
+    /** The result of a search in a node, for a key that belongs before its first slot. */
+    private static final int BELOW_ALL = ~0;
+
+    /** After so many searches that have ended in another leaf than the one before, all begin at the root. */
+    private static final int MAX_LEAF_CHANGES = 2;
 
     private static final int SLOT_BITS = Integer.SIZE - Integer.numberOfLeadingZeros(TreeNodes.MAX_COUNT);
 
@@ -35,10 +42,16 @@ public final class Tree
     private final long[] pathNodes = new long[MAX_DEPTH];
     private final int[] pathSlots = new int[MAX_DEPTH];
     private int leafDepth = NOT_LOCATED;
-    /** Depth of the last leaf while the path still leads to it; otherwise {@link #NOT_LOCATED}. */
-    private int lastLeafDepth = NOT_LOCATED;
+    /** The depth of the leaf to which the path leads; {@link #NOT_LOCATED} if nodes were split, joined or moved. */
+    private int pathDepth = NOT_LOCATED;
+    /** How many more searches try that leaf first. */
+    private int leafTries;
+    private long descents;
     private boolean isFound;
-    private long locatedPrefix;
+    private long locatedHead;
+    /** Whether the sought key has the stem of the node that was searched last, and if so, its next eight bytes. */
+    private boolean hasStem;
+    private long soughtWord;
     private long root;
     private long size = 0;
     private long insertions = 0;
@@ -49,9 +62,20 @@ public final class Tree
 
     public Tree(final Arena arena)
     {
+        this(arena, false);
+    }
+
+    private Tree(final Arena arena, final boolean isIndex)
+    {
         this.arena = arena;
-        this.nodes = new TreeNodes(arena);
+        this.nodes = new TreeNodes(arena, isIndex);
         this.root = nodes.newNode(0);
+    }
+
+    /** Returns an empty index, whose records are located with {@link #locate(long, long)}. */
+    public static Tree newIndex(final Arena arena)
+    {
+        return new Tree(arena, true);
     }
 
     /** Starts again with an emptied arena. */
@@ -59,8 +83,13 @@ public final class Tree
     {
         root = nodes.newNode(0);
         size = 0;
+        forgetPath();
+    }
+
+    private void forgetPath()
+    {
         leafDepth = NOT_LOCATED;
-        lastLeafDepth = NOT_LOCATED;
+        pathDepth = NOT_LOCATED;
     }
 
     /** Frees the memory of an empty tree, which is not used again. */
@@ -81,6 +110,12 @@ public final class Tree
     long insertions()
     {
         return insertions;
+    }
+
+    /** Number of searches that have begun at the root. */
+    public long descents()
+    {
+        return descents;
     }
 
     /** Whether a block of the arena is a node, of this tree or another one. Otherwise it is a record. */
@@ -108,28 +143,28 @@ public final class Tree
      */
     public long locate(final DirectBuffer key, final int keyOffset, final int keyLength)
     {
-        return locate(TreeRecord.prefix(key, keyOffset, keyLength), key, keyOffset, keyLength);
+        return locate(TreeRecord.keyWord(key, keyOffset, keyLength, 0), key, keyOffset, keyLength);
     }
 
     /** As {@link #locate(DirectBuffer, int, int)}. It needs no search for a key above all others, as in a snapshot. */
     public long locateRising(final DirectBuffer key, final int keyOffset, final int keyLength)
     {
-        if (NOT_LOCATED == lastLeafDepth)
+        final long head = TreeRecord.keyWord(key, keyOffset, keyLength, 0);
+        if (NOT_LOCATED == pathDepth || Arena.NULL != nodes.next(pathNodes[pathDepth]))
         {
-            locateLastLeaf();
+            return locate(head, key, keyOffset, keyLength);
         }
-        final long leaf = pathNodes[lastLeafDepth];
+        final long leaf = pathNodes[pathDepth];
         final int count = nodes.count(leaf);
-        final long prefix = TreeRecord.prefix(key, keyOffset, keyLength);
-        if (0 == count || Long.compareUnsigned(prefix, nodes.prefix(leaf, count - 1)) <= 0 &&
+        if (0 == count || Long.compareUnsigned(head, nodes.head(leaf, count - 1)) <= 0 &&
             TreeRecord.compare(key, keyOffset, keyLength, arena, nodes.record(leaf, count - 1)) <= 0)
         {
-            return locate(prefix, key, keyOffset, keyLength);
+            return locate(head, key, keyOffset, keyLength);
         }
-        locatedPrefix = prefix;
+        locatedHead = head;
         isFound = false;
-        pathSlots[lastLeafDepth] = TreeNodes.MAX_COUNT == count && lastLeafDepth > 0 ? fillLeftLeaf(leaf) : count;
-        leafDepth = lastLeafDepth;
+        pathSlots[pathDepth] = TreeNodes.MAX_COUNT == count && pathDepth > 0 ? fillLeftLeaf(leaf) : count;
+        leafDepth = pathDepth;
         return Arena.NULL;
     }
 
@@ -139,35 +174,21 @@ public final class Tree
      */
     private int fillLeftLeaf(final long leaf)
     {
-        final long parent = pathNodes[lastLeafDepth - 1];
-        final int slot = pathSlots[lastLeafDepth - 1];
+        final long parent = pathNodes[pathDepth - 1];
+        final int slot = pathSlots[pathDepth - 1];
         final long left = nodes.child(parent, slot - 1);
         if (nodes.count(left) < TreeNodes.MAX_COUNT)
         {
             nodes.shift(left, leaf, TreeNodes.MAX_COUNT);
-            nodes.putSlot(parent, slot, nodes.prefix(leaf, 0), nodes.record(leaf, 0));
+            nodes.putSlot(parent, slot, nodes.head(leaf, 0), nodes.record(leaf, 0));
         }
         return nodes.count(leaf);
-    }
-
-    private void locateLastLeaf()
-    {
-        long node = root;
-        int depth = 0;
-        for (; nodes.level(node) > 0; depth++)
-        {
-            pathNodes[depth] = node;
-            pathSlots[depth] = nodes.count(node) - 1;
-            node = nodes.child(node, pathSlots[depth]);
-        }
-        pathNodes[depth] = node;
-        lastLeafDepth = depth;
     }
 
     /** Locates the least record, without a comparison of keys. Returns it; {@link Arena#NULL} if the tree is empty. */
     long locateFirst()
     {
-        lastLeafDepth = NOT_LOCATED;
+        pathDepth = NOT_LOCATED;
         long node = root;
         for (leafDepth = 0; nodes.level(node) > 0; leafDepth++)
         {
@@ -185,49 +206,123 @@ public final class Tree
     /** Looks for the key of a record. */
     public long locate(final long record)
     {
+        if (leafDepth >= 0 && record == located())
+        {
+            return record;
+        }
         final UnsafeBuffer chunk = arena.chunk(record);
         final int offset = Arena.offset(record);
         return locate(chunk, offset + TreeRecord.KEY_OFFSET, TreeRecord.keyLength(chunk, offset));
     }
 
-    /** Looks for the key of a record among those with a prefix. */
-    public long locate(final long prefix, final long record)
+    /** Looks for the key of a record among those with a head, which is the number in an index. */
+    public long locate(final long head, final long record)
     {
         final UnsafeBuffer chunk = arena.chunk(record);
         final int offset = Arena.offset(record);
-        return locate(prefix, chunk, offset + TreeRecord.KEY_OFFSET, TreeRecord.keyLength(chunk, offset));
+        return locate(head, chunk, offset + TreeRecord.KEY_OFFSET, TreeRecord.keyLength(chunk, offset));
     }
 
-    private long locate(final long prefix, final DirectBuffer key, final int keyOffset, final int keyLength)
+    /** Locates a key if it belongs to the leaf where the last searches have ended, and returns whether it does. */
+    public boolean locateNearby(final DirectBuffer key, final int keyOffset, final int keyLength)
     {
-        lastLeafDepth = NOT_LOCATED;
-        locatedPrefix = prefix;
-        long node = root;
-        int depth = 0;
-        while (nodes.level(node) > 0)
+        return locateNearby(TreeRecord.keyWord(key, keyOffset, keyLength, 0), key, keyOffset, keyLength);
+    }
+
+    /** The record of the key that was just located, or {@link Arena#NULL}. */
+    public long located()
+    {
+        return isFound ? nodes.record(pathNodes[leafDepth], pathSlots[leafDepth]) : Arena.NULL;
+    }
+
+    private boolean locateNearby(final long head, final DirectBuffer key, final int keyOffset, final int keyLength)
+    {
+        // A key that was just missing is often inserted next.
+        final boolean isLikely = leafTries > 0 || head == locatedHead && leafDepth >= 0 && !isFound;
+        locatedHead = head;
+        leafDepth = NOT_LOCATED;
+        if (isLikely && pathDepth > 0)
         {
-            final int found = nodes.search(node, prefix, key, keyOffset, keyLength);
+            final long leaf = pathNodes[pathDepth];
+            final long next = nodes.next(leaf);
+            final int found = search(leaf, 0, key, keyOffset, keyLength);
+            if (BELOW_ALL != found && (~found < nodes.count(leaf) || Arena.NULL == next ||
+                BELOW_ALL == search(next, 0, key, keyOffset, keyLength)))
+            {
+                leafTries = leafTries > 0 ? MAX_LEAF_CHANGES : 0;
+                endSearch(leaf, pathDepth, found);
+            }
+        }
+        return NOT_LOCATED != leafDepth;
+    }
+
+    private long locate(final long head, final DirectBuffer key, final int keyOffset, final int keyLength)
+    {
+        if (!locateNearby(head, key, keyOffset, keyLength))
+        {
+            descend(key, keyOffset, keyLength);
+        }
+        return located();
+    }
+
+    private void descend(final DirectBuffer key, final int keyOffset, final int keyLength)
+    {
+        descents++;
+        long node = root;
+        int known = 0;
+        for (int depth = 0; ; depth++)
+        {
+            final int found = search(node, known, key, keyOffset, keyLength);
+            if (0 == nodes.level(node))
+            {
+                leafTries = node == pathNodes[depth] ? MAX_LEAF_CHANGES : Math.max(0, leafTries - 1);
+                endSearch(node, depth, found);
+                return;
+            }
             // Continues in the last child whose least key is not above the key. A key below all others belongs to the
             // leftmost leaf.
             final int slot = found >= 0 ? found : Math.max(0, ~found - 1);
+            known = hasStem ? nodes.stemLength(node) + TreeNodes.equalBytes(soughtWord, nodes.prefix(node, slot)) : 0;
             pathNodes[depth] = node;
             pathSlots[depth] = slot;
             node = nodes.child(node, slot);
-            depth++;
         }
-        final int found = nodes.search(node, prefix, key, keyOffset, keyLength);
+    }
+
+    /**
+     * As {@link TreeNodes#search}, for any key.
+     *
+     * @param known the number of bytes that the key is known to share with the node's least key. The parent's slot
+     *              usually shows the whole stem, so that no record has to be read.
+     */
+    private int search(
+        final long node, final int known, final DirectBuffer key, final int keyOffset, final int keyLength)
+    {
+        final int stemLength = nodes.stemLength(node);
+        final int order = known >= stemLength ? 0 : nodes.compareWithStem(node, known, key, keyOffset, keyLength);
+        hasStem = 0 == order;
+        if (!hasStem)
+        {
+            return order < 0 ? BELOW_ALL : ~nodes.count(node);
+        }
+        soughtWord = 0 == stemLength ? locatedHead : TreeRecord.keyWord(key, keyOffset, keyLength, stemLength);
+        return nodes.search(node, soughtWord, key, keyOffset, keyLength);
+    }
+
+    private void endSearch(final long leaf, final int depth, final int found)
+    {
         isFound = found >= 0;
-        pathNodes[depth] = node;
+        pathNodes[depth] = leaf;
         pathSlots[depth] = isFound ? found : ~found;
         leafDepth = depth;
-        return isFound ? nodes.record(node, found) : Arena.NULL;
+        pathDepth = depth;
     }
 
     /** Inserts a record whose key {@link #locate} did not find. */
     public void insert(final long record)
     {
         Invariant.check(leafDepth >= 0 && !isFound, "only a key located in vain is inserted");
-        long prefix = locatedPrefix;
+        long head = locatedHead;
         long least = record;
         long child = Arena.NULL;
         int depth = leafDepth;
@@ -237,25 +332,25 @@ public final class Tree
             // Only a key below all others gets the first slot of a leaf. It is then the least of every node above.
             for (int i = 0; i < depth; i++)
             {
-                nodes.putSlot(pathNodes[i], 0, prefix, record);
+                nodes.putSlot(pathNodes[i], 0, head, record);
             }
         }
         while (TreeNodes.MAX_COUNT == nodes.count(pathNodes[depth]))
         {
-            lastLeafDepth = NOT_LOCATED;
+            pathDepth = NOT_LOCATED;
             final long left = pathNodes[depth];
             final long right = nodes.split(left);
             final int leftCount = nodes.count(left);
             // The new slot is never the first one on the right, whose least key is known already.
             if (slot > leftCount)
             {
-                nodes.insertSlot(right, slot - leftCount, prefix, least, child);
+                nodes.insertSlot(right, slot - leftCount, head, least, child);
             }
             else
             {
-                nodes.insertSlot(left, slot, prefix, least, child);
+                nodes.insertSlot(left, slot, head, least, child);
             }
-            prefix = nodes.prefix(right, 0);
+            head = nodes.head(right, 0);
             least = nodes.record(right, 0);
             child = right;
             if (0 == depth)
@@ -267,7 +362,7 @@ public final class Tree
             depth--;
             slot = pathSlots[depth] + 1;
         }
-        nodes.insertSlot(pathNodes[depth], slot, prefix, least, child);
+        nodes.insertSlot(pathNodes[depth], slot, head, least, child);
         size++;
         insertions++;
         leafDepth = NOT_LOCATED;
@@ -277,9 +372,7 @@ public final class Tree
     public void replace(final long record)
     {
         Invariant.check(leafDepth >= 0 && isFound, "only a located key is replaced");
-        final int slot = pathSlots[leafDepth];
-        final long leaf = pathNodes[leafDepth];
-        nodes.putSlot(leaf, slot, nodes.prefix(leaf, slot), record);
+        nodes.putRecord(pathNodes[leafDepth], pathSlots[leafDepth], record);
         carryLeastUp();
     }
 
@@ -295,6 +388,7 @@ public final class Tree
         }
         for (int depth = leafDepth; depth > 0 && nodes.count(pathNodes[depth]) < TreeNodes.MIN_COUNT; depth--)
         {
+            pathDepth = NOT_LOCATED;
             final long parent = pathNodes[depth - 1];
             final int leftSlot = Math.max(0, pathSlots[depth - 1] - 1);
             final long left = nodes.child(parent, leftSlot);
@@ -302,7 +396,7 @@ public final class Tree
             if (nodes.count(left) + nodes.count(right) > TreeNodes.MAX_COUNT)
             {
                 nodes.shift(left, right, (nodes.count(left) + nodes.count(right)) / 2);
-                nodes.putSlot(parent, leftSlot + 1, nodes.prefix(right, 0), nodes.record(right, 0));
+                nodes.putSlot(parent, leftSlot + 1, nodes.head(right, 0), nodes.record(right, 0));
                 break;
             }
             nodes.merge(left, right);
@@ -329,10 +423,10 @@ public final class Tree
         return beginWalk(isAfter);
     }
 
-    /** The first record whose prefix is not below the given one, unsigned; or {@link Arena#NULL}. */
-    public long seek(final long prefix)
+    /** The first record whose head is not below the given one, unsigned; or {@link Arena#NULL}. */
+    public long seek(final long head)
     {
-        locate(prefix, NO_KEY, 0, 0);
+        locate(head, NO_KEY, 0, 0);
         return beginWalk(false);
     }
 
@@ -444,7 +538,7 @@ public final class Tree
     /** A node was copied. Refers to the copy if the node belongs to this tree, and returns whether it does. */
     public boolean onNodeMoved(final long from, final long to)
     {
-        lastLeafDepth = NOT_LOCATED;
+        forgetPath();
         if (from == root)
         {
             root = to;
@@ -455,8 +549,8 @@ public final class Tree
         {
             return false;
         }
-        locate(nodes.prefix(from, 0), nodes.record(from, 0));
-        leafDepth = NOT_LOCATED;
+        locate(nodes.head(from, 0), nodes.record(from, 0));
+        forgetPath();
         if (from != pathNodes[depth])
         {
             return false;
@@ -508,14 +602,14 @@ public final class Tree
         for (int depth = leafDepth; depth > 0 && 0 == pathSlots[depth]; depth--)
         {
             final long node = pathNodes[depth];
-            nodes.putSlot(pathNodes[depth - 1], pathSlots[depth - 1], nodes.prefix(node, 0), nodes.record(node, 0));
+            nodes.putSlot(pathNodes[depth - 1], pathSlots[depth - 1], nodes.head(node, 0), nodes.record(node, 0));
         }
     }
 
     private void growRoot(final long left)
     {
         final long newRoot = nodes.newNode(nodes.level(left) + 1);
-        nodes.insertSlot(newRoot, 0, nodes.prefix(left, 0), nodes.record(left, 0), left);
+        nodes.insertSlot(newRoot, 0, nodes.head(left, 0), nodes.record(left, 0), left);
         root = newRoot;
         pathNodes[0] = newRoot;
     }

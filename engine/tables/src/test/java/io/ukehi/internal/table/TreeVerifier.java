@@ -1,8 +1,11 @@
 package io.ukehi.internal.table;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Checks every invariant of a tree, node by node. */
@@ -61,7 +64,11 @@ public final class TreeVerifier
         for (int i = 0; i < count; i++)
         {
             final long record = nodes.record(node, i);
-            assertEquals(prefix(record), nodes.prefix(node, i), "the prefix is the record's");
+            final int stemLength = nodes.stemLength(node);
+            assertArrayEquals(
+                beginning(nodes.record(node, 0), stemLength), beginning(record, stemLength), "each key has the stem");
+            assertEquals(ByteBuffer.wrap(beginning(record, stemLength + Long.BYTES)).getLong(stemLength),
+                nodes.prefix(node, i), "the prefix follows the stem");
             if (0 == level)
             {
                 verifyRecord(record);
@@ -96,10 +103,8 @@ public final class TreeVerifier
         records++;
     }
 
-    private long prefix(final long record)
+    private byte[] beginning(final long record, final int length)
     {
-        final UnsafeBuffer chunk = arena.chunk(record);
-        final int offset = Arena.offset(record);
-        return TreeRecord.prefix(chunk, offset + TreeRecord.KEY_OFFSET, TreeRecord.keyLength(chunk, offset));
+        return Arrays.copyOf(TreeRecord.copyOfKey(arena.chunk(record), Arena.offset(record)), length);
     }
 }
