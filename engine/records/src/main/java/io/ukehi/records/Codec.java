@@ -24,7 +24,8 @@ public interface Codec<T>
      * codec.
      * <p>
      * The plain types are the primitives and their boxes, {@code String}, {@code byte[]}, {@code Instant},
-     * {@code Duration}, {@code UUID} and {@code BigDecimal}. A component may also be an {@code Optional}, a
+     * {@code Duration}, {@code LocalDate}, {@code LocalTime}, {@code LocalDateTime}, {@code UUID} and
+     * {@code BigDecimal}. A component may also be an {@code Optional}, a
      * {@code List}, a {@code SortedSet} or a {@code SortedMap}, or one of the two navigable interfaces. Sets and maps
      * must have their natural order. Decoded collections are unmodifiable. Types may be recursive. Each member of a
      * sealed interface and each constant needs a {@link Tag}. No value, component or element may be null.

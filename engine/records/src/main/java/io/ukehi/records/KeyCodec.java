@@ -13,8 +13,9 @@ public interface KeyCodec<K> extends Codec<K>
     /**
      * Derives the codec of a key. Later calls return the same codec.
      * <ul>
-     * <li>Integers, {@code char}, {@code boolean}, {@code Instant}, {@code Duration}, {@code UUID} and enumerations
-     * sort as their {@code compareTo} does. An enumeration must declare its constants in the order of their tags.</li>
+     * <li>Integers, {@code char}, {@code boolean}, {@code Instant}, {@code Duration}, {@code LocalDate},
+     * {@code LocalTime}, {@code LocalDateTime}, {@code UUID} and enumerations sort as their {@code compareTo} does.
+     * An enumeration must declare its constants in the order of their tags.</li>
      * <li>Strings sort by Unicode code points. {@code String.compareTo} differs only in that it puts the characters
      * above U+FFFF before those from U+E000 to U+FFFF.</li>
      * <li>{@code byte[]} sorts as {@code Arrays.compareUnsigned} does.</li>
@@ -35,6 +36,7 @@ public interface KeyCodec<K> extends Codec<K>
      * these components. So such keys lie in the range from the result up to {@link #endOf(byte[])}.
      *
      * @param components the values in the order of the record, each of exactly its component's type or its box.
+     *                   For a component that is a record, pass that record, or its own first components.
      * @throws IllegalArgumentException if the key is no record, or the values do not match its components.
      */
     byte[] prefix(Object... components);

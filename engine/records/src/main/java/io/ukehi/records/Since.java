@@ -11,7 +11,7 @@ import java.lang.annotation.Target;
  * state machine version is in force, a {@link Codec} behaves as if it did not exist, so that old and new members agree.
  * <p>
  * A new component stands at the end of its record, and older bytes give it a default: zero, false, or an empty string,
- * array, {@code Optional} or collection. The record's constructor must accept that default. {@code Instant},
+ * array, {@code Optional} or collection. The record's constructor must accept that default. Dates, times,
  * {@code UUID}, enumerations, records and sealed interfaces have no default, so add them as an {@code Optional}.
  * <p>
  * The constructor should also keep the default: a client that sends another value in its place is refused below this

@@ -13,6 +13,9 @@ import io.ukehi.records.Samples.Tree;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -25,7 +28,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A lookahead turns the bytes of a command into those of keys, without the command's classes. */
 class CommandPartsTest
 {
-    record Wide(boolean a, String b, byte c, Short d, char e, int f, long g, Instant h, Duration i, Side j, UUID k) {}
+    record Wide(
+        boolean a, String b, byte c, Short d, char e, int f, long g, Instant h, Duration i, Side j, UUID k,
+        LocalDate l, LocalTime m, LocalDateTime n) {}
 
     record Batch(double weight, BigDecimal fee, Optional<Long> payer, List<Transfer> transfers, int last) {}
 

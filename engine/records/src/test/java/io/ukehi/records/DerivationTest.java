@@ -1,5 +1,8 @@
 package io.ukehi.records;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
 import io.ukehi.records.closed.Secret;
 import java.lang.module.Configuration;
 import java.lang.module.ModuleDescriptor;
@@ -9,7 +12,7 @@ import java.lang.module.ModuleReference;
 import java.net.URI;
 import java.time.DayOfWeek;
 import java.time.Instant;
-import java.time.LocalDate;
+import java.time.YearMonth;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,9 +26,6 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-
 /** A type that the format cannot hold is refused at the start, with its path and the remedy. */
 class DerivationTest
 {
@@ -35,7 +35,7 @@ class DerivationTest
             assertThrows(IllegalArgumentException.class, () -> Codec.of(type)).getMessage());
     }
 
-    record Dated(LocalDate day) {}
+    record Dated(YearMonth day) {}
 
     sealed interface Deep {}
 
@@ -62,8 +62,9 @@ class DerivationTest
     @Test
     void shouldRefuseUnsupportedTypes()
     {
-        refused(Deep.class, "Deep(Days).days[].day: java.time.LocalDate is not supported. Use a record, a sealed " +
-            "interface, an enumeration, a primitive, String, byte[], Instant, Duration, UUID, BigDecimal, Optional, " +
+        refused(Deep.class, "Deep(Days).days[].day: java.time.YearMonth is not supported. Use a record, a sealed " +
+            "interface, an enumeration, a primitive, String, byte[], Instant, Duration, LocalDate, LocalTime, " +
+            "LocalDateTime, UUID, BigDecimal, Optional, " +
             "List, SortedSet or SortedMap");
         refused(Unordered.class,
             "Unordered.names: java.util.Set has no order that is the same on all members. Use SortedSet or List");

@@ -1,5 +1,13 @@
 package io.ukehi.records;
 
+import static io.ukehi.records.Samples.bytes;
+import static io.ukehi.records.Samples.hex;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.ukehi.records.Samples.Boxes;
 import io.ukehi.records.Samples.Branch;
 import io.ukehi.records.Samples.Chain;
@@ -17,6 +25,9 @@ import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
@@ -33,14 +44,6 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-
-import static io.ukehi.records.Samples.bytes;
-import static io.ukehi.records.Samples.hex;
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The bytes of each type. They lie in users' logs, so no expectation here may ever change. */
 class FormatTest
@@ -124,6 +127,9 @@ class FormatTest
         pin(String.class, "", "00");
         pin(String.class, "a\0\u00e9\ufffd\ud83d\ude00", "0b 61 00 c3 a9 ef bf bd f0 9f 98 80");
         pin(byte[].class, new byte[]{0, -1}, "02 00 ff");
+        pin(LocalDate.class, LocalDate.parse("1969-12-31"), "01");
+        pin(LocalTime.class, LocalTime.ofNanoOfDay(64), "80 01");
+        pin(LocalDateTime.class, LocalDateTime.of(1970, 1, 1, 0, 1, 0, 2), "78 02");
         pin(Instant.class, Instant.ofEpochSecond(-2, 128), "03 80 01");
         pin(Duration.class, Duration.ofNanos(-1), "01 ff 93 eb dc 03");
         pin(UUID.class, new UUID(1, -2), "00 00 00 00 00 00 00 01 ff ff ff ff ff ff ff fe");
@@ -172,6 +178,7 @@ class FormatTest
         malformed(float.class, "7f c0 00 01", "float: after 4 bytes, a NaN does not have Java's canonical bits");
         malformed(double.class, "ff".repeat(8), "double: after 8 bytes, a NaN does not have Java's canonical bits");
         malformed(Duration.class, "00 80 94 eb dc 03", "Duration: after 6 bytes, a number is not from 0 to 999999999");
+        malformed(LocalTime.class, "01", "LocalTime: after 1 bytes, a number is not from 0 to 86399999999999");
         malformed(Instant.class, "ff".repeat(9) + "01 00",
             "Instant: after 11 bytes, a number is not from -31557014167219200 to 31556889864403199");
         malformed(BigDecimal.class, "00 02 00 7f", "BigDecimal: after 2 bytes, a decimal is not in its shortest form");

@@ -1,11 +1,22 @@
 package io.ukehi.records;
 
+import static io.ukehi.records.Samples.bytes;
+import static io.ukehi.records.Samples.hex;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.ukehi.records.Samples.Colour;
 import io.ukehi.records.Samples.Empty;
 import io.ukehi.records.Samples.Side;
 import io.ukehi.records.Samples.Transfer;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -16,14 +27,6 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-
-import static io.ukehi.records.Samples.bytes;
-import static io.ukehi.records.Samples.hex;
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class KeyCodecTest
 {
@@ -57,13 +60,17 @@ class KeyCodecTest
         pin(Side.class, Side.BOTH, "9c 40");
         pin(Instant.class, Instant.ofEpochSecond(1, 2), "80 00 00 00 00 00 00 01 00 00 00 02");
         pin(Duration.class, Duration.ofSeconds(-1), "7f ff ff ff ff ff ff ff 00 00 00 00");
+        pin(LocalDate.class, LocalDate.parse("1969-12-31"), "7f ff ff ff ff ff ff ff");
+        pin(LocalTime.class, LocalTime.parse("00:00:01"), "80 00 00 00 3b 9a ca 00");
+        pin(LocalDateTime.class, LocalDateTime.of(1970, 1, 1, 0, 1, 0, 2), "80 00 00 00 00 00 00 3c 00 00 00 02");
         pin(UUID.class, new UUID(1, -1), "80 00 00 00 00 00 00 01 7f ff ff ff ff ff ff ff");
         pin(Transfer.class, new Transfer("a", "", 0), "61 00 00 00 00 80 00 00 00 00 00 00 00");
     }
 
     @ParameterizedTest
     @ValueSource(classes = {boolean.class, byte.class, short.class, char.class, int.class, long.class, String.class,
-        byte[].class, Side.class, Instant.class, Duration.class, UUID.class, Texts.class, Wide.class})
+        byte[].class, Side.class, Instant.class, Duration.class, UUID.class, Texts.class, Wide.class,
+        LocalDate.class, LocalTime.class, LocalDateTime.class})
     <K> void shouldSortBytesAsTheKeysSort(final Class<K> type)
     {
         final KeyCodec<K> codec = KeyCodec.of(type);
@@ -81,7 +88,7 @@ class KeyCodecTest
     }
 
     @ParameterizedTest
-    @ValueSource(classes = {Texts.class, Wide.class})
+    @ValueSource(classes = {Texts.class, Wide.class, Samples.Dates.class})
     <K> void shouldRefuseCutBytesAndAcceptDamagedOnesOnlyAsTheEncodingOfAKey(final Class<K> type)
     {
         final KeyCodec<K> codec = KeyCodec.of(type);
@@ -122,6 +129,28 @@ class KeyCodecTest
         }
     }
 
+    record Shop(int region, String name) {}
+
+    record Shelf(Shop shop, int row) {}
+
+    record Box(Shelf shelf, long number) {}
+
+    @Test
+    void shouldTakeTheFirstComponentsOfANestedRecordAsAPrefix()
+    {
+        final KeyCodec<Box> codec = KeyCodec.of(Box.class);
+        final Shop shop = new Shop(1, "a");
+
+        assertEquals("80 00 00 01", hex(codec.prefix(1)));
+        assertEquals("80 00 00 01 61 00 00", hex(codec.prefix(shop)));
+        assertArrayEquals(codec.prefix(new Shelf(shop, 2)), codec.prefix(shop, 2));
+        assertArrayEquals(codec.encode(new Box(new Shelf(shop, 2), 3)), codec.prefix(1, "a", 2, 3L));
+        assertEquals("cannot encode Box.shelf.shop.name: the prefix has a value of the class Long. Pass one of the " +
+            "class String", refusal(() -> codec.prefix(1, 3L)));
+        assertEquals("cannot encode Box: the prefix has 4 values. Pass at most the 3 components",
+            refusal(() -> codec.prefix(shop, 2, 3L, 4)));
+    }
+
     @Test
     void shouldEndARangeAtTheNextHigherBytes()
     {
@@ -158,7 +187,8 @@ class KeyCodecTest
     {
         final String start = "cannot derive a codec for ";
         final String remedy =
-            ". Use integers, booleans, strings, byte[], enumerations, Instant, Duration, UUID, or a record of these";
+            ". Use integers, booleans, strings, byte[], enumerations, Instant, Duration, LocalDate, LocalTime, " +
+            "LocalDateTime, UUID, or a record of these";
         Map.of(
             Priced.class, "Priced.price: a key cannot be or contain a BigDecimal. Use a long of the smallest unit",
             double.class, "double: a key cannot be or contain a Double. Use a long of the smallest unit",

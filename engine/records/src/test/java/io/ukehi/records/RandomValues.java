@@ -10,6 +10,9 @@ import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -94,6 +97,10 @@ final class RandomValues
             case "uuid" -> new UUID(number, number());
             case "instant" -> Instant.ofEpochSecond(
                 Math.clamp(number, Instant.MIN.getEpochSecond(), Instant.MAX.getEpochSecond()), nanos());
+            case "localdate" ->
+                LocalDate.ofEpochDay(Math.clamp(number, LocalDate.MIN.toEpochDay(), LocalDate.MAX.toEpochDay()));
+            case "localtime" -> LocalTime.MIDNIGHT.plusNanos(number);
+            case "localdatetime" -> LocalDateTime.of(next(LocalDate.class), next(LocalTime.class));
             case "duration" -> Duration.ofSeconds(number, nanos());
             default -> random.nextBoolean() ? BigDecimal.valueOf(number, random.nextInt(-1, 2)) :
                 new BigDecimal(new BigInteger(someBytes(1 + length())), random.nextInt(-1000, 1001));

@@ -4,6 +4,9 @@ import java.lang.management.ManagementFactory;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.NavigableMap;
@@ -40,6 +43,8 @@ final class Samples
     record Primitives(boolean a, byte b, short c, char d, int e, long f, float g, double h) {}
 
     record Boxes(Boolean a, Byte b, Short c, Character d, Integer e, Long f, Float g, Double h) {}
+
+    record Dates(LocalDate day, LocalTime time, LocalDateTime both) {}
 
     record Plains(UUID id, Instant at, Colour colour, String text, byte[] bytes, Duration ttl, BigDecimal price) {}
 

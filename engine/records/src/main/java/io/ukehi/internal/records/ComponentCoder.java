@@ -142,18 +142,27 @@ record ComponentCoder(
         }
     }
 
-    /** Writes a value that the caller gave for this component, in the prefix of a key. */
-    void writeGiven(final Output out, final Object value)
+    /**
+     * Writes what the caller gave for this component in the prefix of a key, and returns the index of the next value.
+     * No record of a key contains itself, so a value's class tells a whole nested record from its first component.
+     */
+    int writeGiven(final Output out, final Object[] values, final int index)
     {
+        final Object value = values[index];
         final Class<?> boxed = type.isPrimitive() ? Plain.of(type).type : type;
         try
         {
+            if (coder instanceof final RecordCoder nested && !type.isInstance(Output.notNull(value)))
+            {
+                return nested.writePrefix(out, values, index);
+            }
             if (!boxed.isInstance(Output.notNull(value)))
             {
                 throw new Fault("the prefix has a value of the class " + value.getClass().getSimpleName() +
                     ". Pass one of the class " + boxed.getSimpleName());
             }
             coder.write(out, value);
+            return index + 1;
         }
         catch (final Fault fault)
         {

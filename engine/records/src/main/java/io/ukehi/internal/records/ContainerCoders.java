@@ -44,7 +44,7 @@ final class ContainerCoders
         }
     }
 
-    record OfList(Coder element) implements Coder
+    record OfList(Coder element, boolean hasTexts) implements Coder
     {
         @Override
         public void write(final Output out, final Object value)
@@ -52,6 +52,11 @@ final class ContainerCoders
             final List<?> list = value instanceof RandomAccess ? (List<?>)value : new ArrayList<>((List<?>)value);
             final int count = list.size();
             out.beginCollection(count);
+            if (hasTexts && list instanceof final TextList texts)
+            {
+                out.putBytes(texts.bytes);
+                return;
+            }
             for (int i = 0; i < count; i++)
             {
                 writeAt(i, element, out, list.get(i));
@@ -66,10 +71,15 @@ final class ContainerCoders
             {
                 return List.of();
             }
+            final TextList texts = hasTexts ? TextList.read(in, count) : null;
+            if (null != texts)
+            {
+                return texts;
+            }
             final List<Object> list = new ArrayList<>(count);
             for (int i = 0; i < count; i++)
             {
-                in.beginElement();
+                in.beginElements(1);
                 list.add(readAt(i, element, in));
             }
             return Collections.unmodifiableList(list);
@@ -111,7 +121,7 @@ final class ContainerCoders
             Object previous = null;
             for (int i = 0; i < count; i++)
             {
-                in.beginElement();
+                in.beginElements(1);
                 final Object key = readAt(i, element, in);
                 final boolean isNew;
                 try
@@ -165,7 +175,7 @@ final class ContainerCoders
             Object previous = null;
             for (int i = 0; i < count; i++)
             {
-                in.beginElement();
+                in.beginElements(1);
                 final Object key = readAt(i, keys, in);
                 final Object value = readAt(i, values, in);
                 final boolean isNew;

@@ -193,7 +193,8 @@ final class Derivation
                 "Seal it, and give each of its records a @Tag");
         }
         return refusal(path, name + " is not supported", "Use a record, a sealed interface, an enumeration, a " +
-            "primitive, String, byte[], Instant, Duration, UUID, BigDecimal, Optional, List, SortedSet or SortedMap");
+            "primitive, String, byte[], Instant, Duration, LocalDate, LocalTime, LocalDateTime, UUID, BigDecimal, " +
+            "Optional, List, SortedSet or SortedMap");
     }
 
     private Shape ofRecord(final Class<?> type, final String path)

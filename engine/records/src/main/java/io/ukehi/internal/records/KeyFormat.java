@@ -12,6 +12,8 @@ final class KeyFormat
 {
     private static final int ESCAPED_ZERO = 0x00FF;
     private static final int END = 0x0000;
+    private static final OfInteger OF_LONG = new OfInteger(Plain.LONG, Long.BYTES, Long.MIN_VALUE);
+
     private KeyFormat()
     {
     }
@@ -72,10 +74,16 @@ final class KeyFormat
         return switch (kind)
         {
             case BOOLEAN -> new PlainCoders.OfFlag(kind);
-            case BYTE, SHORT, CHAR, INT, LONG -> new OfInteger(kind);
+            case BYTE -> new OfInteger(kind, Byte.BYTES, Byte.MIN_VALUE);
+            case SHORT -> new OfInteger(kind, Short.BYTES, Short.MIN_VALUE);
+            case CHAR -> new OfInteger(kind, Character.BYTES, Character.MIN_VALUE);
+            case INT -> new OfInteger(kind, Integer.BYTES, Integer.MIN_VALUE);
+            case LONG -> OF_LONG;
             case STRING -> new OfString();
             case BYTES -> new OfBytes();
-            case INSTANT, DURATION -> new OfTime(kind);
+            case INSTANT, DURATION, LOCAL_DATE_TIME -> new OfTime(kind);
+            case LOCAL_DATE -> new PlainCoders.OfDate(OF_LONG);
+            case LOCAL_TIME -> new PlainCoders.OfTimeOfDay(OF_LONG);
             case UUID -> new PlainCoders.OfUuid(Long.MIN_VALUE);
             case FLOAT, DOUBLE, DECIMAL -> throw Derivation.refusal(
                 path, "a key cannot be or contain a " + kind.type.getSimpleName(), "Use a long of the smallest unit");
@@ -85,35 +93,23 @@ final class KeyFormat
     private static IllegalArgumentException refusal(final String path, final String what)
     {
         return Derivation.refusal(path, "a key cannot be or contain " + what,
-            "Use integers, booleans, strings, byte[], enumerations, Instant, Duration, UUID, or a record of these");
+            "Use integers, booleans, strings, byte[], enumerations, Instant, Duration, LocalDate, LocalTime, " +
+            "LocalDateTime, UUID, or a record of these");
     }
 
-    private record OfInteger(Plain kind) implements Coder.OfBits
+    /** The distance from the type's lowest value is the number with its sign bit inverted. */
+    private record OfInteger(Plain kind, int length, long lowest) implements Coder.OfBits
     {
         @Override
         public void writeBits(final Output out, final long bits)
         {
-            switch (kind)
-            {
-                case BYTE -> out.putByte((int)bits ^ Byte.MIN_VALUE);
-                case SHORT -> out.putShort((int)bits ^ Short.MIN_VALUE);
-                case CHAR -> out.putShort((int)bits);
-                case INT -> out.putInt((int)bits ^ Integer.MIN_VALUE);
-                default -> out.putLong(bits ^ Long.MIN_VALUE);
-            }
+            out.putFixed(bits - lowest, length);
         }
 
         @Override
         public long readBits(final Input in)
         {
-            return switch (kind)
-            {
-                case BYTE -> in.getByte() ^ Byte.MIN_VALUE;
-                case SHORT -> in.getShort() ^ Short.MIN_VALUE;
-                case CHAR -> Short.toUnsignedInt(in.getShort());
-                case INT -> in.getInt() ^ Integer.MIN_VALUE;
-                default -> in.getLong() ^ Long.MIN_VALUE;
-            };
+            return (in.getFixed(length) & -1L >>> -length * Byte.SIZE) + lowest;
         }
     }
 

@@ -3,6 +3,9 @@ package io.ukehi.internal.records;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -23,6 +26,9 @@ enum Plain implements Shape
     BYTES(byte[].class, null),
     INSTANT(Instant.class, null),
     DURATION(Duration.class, null),
+    LOCAL_DATE(LocalDate.class, null),
+    LOCAL_TIME(LocalTime.class, null),
+    LOCAL_DATE_TIME(LocalDateTime.class, null),
     UUID(java.util.UUID.class, null),
     DECIMAL(BigDecimal.class, null);
 
@@ -64,8 +70,8 @@ enum Plain implements Shape
             case BYTES -> new byte[0];
             case DURATION -> Duration.ZERO;
             case DECIMAL -> BigDecimal.ZERO;
-            // The year 1970 and the nil UUID would pass for real data.
-            case INSTANT, UUID -> null;
+            // The year 1970, midnight and the nil UUID would pass for real data.
+            case INSTANT, LOCAL_DATE, LOCAL_TIME, LOCAL_DATE_TIME, UUID -> null;
         };
     }
 

@@ -1,9 +1,14 @@
 package io.ukehi.internal.records;
 
+import static java.time.ZoneOffset.UTC;
+
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
 import java.util.UUID;
 
 /** The coders of the plain types in values. The manual's internals/formats.md has the table of their bytes. */
@@ -13,6 +18,10 @@ final class PlainCoders
 
     /** A long can have each number with so many decimal digits. */
     private static final int MAX_LONG_DIGITS = 18;
+    private static final long MIN_LOCAL_SECONDS = LocalDateTime.MIN.toEpochSecond(UTC);
+    private static final long MAX_LOCAL_SECONDS = LocalDateTime.MAX.toEpochSecond(UTC);
+    private static final long MIN_DAY = LocalDate.MIN.toEpochDay();
+    private static final long MAX_DAY = LocalDate.MAX.toEpochDay();
 
     private PlainCoders()
     {
@@ -29,7 +38,9 @@ final class PlainCoders
             case LONG -> new OfInteger(kind, Long.MIN_VALUE, Long.MAX_VALUE);
             case STRING -> new OfString();
             case BYTES -> new OfBytes();
-            case INSTANT, DURATION -> new OfTime(kind);
+            case INSTANT, DURATION, LOCAL_DATE_TIME -> new OfTime(kind);
+            case LOCAL_DATE -> new OfDate((Coder.OfBits)of(Plain.LONG));
+            case LOCAL_TIME -> new OfTimeOfDay((Coder.OfBits)of(Plain.LONG));
             case UUID -> new OfUuid(0);
             case DECIMAL -> new OfDecimal();
         };
@@ -163,18 +174,57 @@ final class PlainCoders
 
     static long seconds(final Object time)
     {
-        return time instanceof final Instant instant ? instant.getEpochSecond() : ((Duration)time).getSeconds();
+        return time instanceof final Instant instant ? instant.getEpochSecond() :
+            time instanceof final Duration duration ? duration.getSeconds() : ((LocalDateTime)time).toEpochSecond(UTC);
     }
 
     static int nanos(final Object time)
     {
-        return time instanceof final Instant instant ? instant.getNano() : ((Duration)time).getNano();
+        return time instanceof final Instant instant ? instant.getNano() :
+            time instanceof final Duration duration ? duration.getNano() : ((LocalDateTime)time).getNano();
     }
 
     static Object time(final Plain kind, final Input in, final long seconds, final long nanos)
     {
+        if (Plain.LOCAL_DATE_TIME == kind)
+        {
+            return LocalDateTime.ofEpochSecond(
+                in.within(seconds, MIN_LOCAL_SECONDS, MAX_LOCAL_SECONDS), (int)nanos, UTC);
+        }
         return Plain.DURATION == kind ? Duration.ofSeconds(seconds, nanos) : Instant.ofEpochSecond(
             in.within(seconds, Instant.MIN.getEpochSecond(), Instant.MAX.getEpochSecond()), nanos);
+    }
+
+    /** @param days the coder of a long, in a value or in a key. */
+    record OfDate(Coder.OfBits days) implements Coder
+    {
+        @Override
+        public void write(final Output out, final Object value)
+        {
+            days.writeBits(out, ((LocalDate)value).toEpochDay());
+        }
+
+        @Override
+        public Object read(final Input in)
+        {
+            return LocalDate.ofEpochDay(in.within(days.readBits(in), MIN_DAY, MAX_DAY));
+        }
+    }
+
+    /** @param nanos the coder of a long, in a value or in a key. */
+    record OfTimeOfDay(Coder.OfBits nanos) implements Coder
+    {
+        @Override
+        public void write(final Output out, final Object value)
+        {
+            nanos.writeBits(out, ((LocalTime)value).toNanoOfDay());
+        }
+
+        @Override
+        public Object read(final Input in)
+        {
+            return LocalTime.ofNanoOfDay(in.within(nanos.readBits(in), 0, LocalTime.MAX.toNanoOfDay()));
+        }
     }
 
     /** @param inverted the bits to invert in each half. A key inverts the sign bit. */

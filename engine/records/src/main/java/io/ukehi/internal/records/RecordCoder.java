@@ -117,15 +117,22 @@ final class RecordCoder implements Coder
 
     void writePrefix(final Output out, final Object[] values)
     {
-        if (values.length > components.length)
+        final int written = writePrefix(out, values, 0);
+        if (written < values.length)
         {
-            throw new Fault(
-                "the prefix has " + values.length + " values. Pass at most the " + components.length + " components");
+            throw new Fault("the prefix has " + values.length + " values. Pass at most the " + written + " components");
         }
-        for (int i = 0; i < values.length; i++)
+    }
+
+    /** Writes values from an index on, until they or the components end. Returns the index of the next value. */
+    int writePrefix(final Output out, final Object[] values, final int from)
+    {
+        int next = from;
+        for (int i = 0; i < components.length && next < values.length; i++)
         {
-            components[i].writeGiven(out, values[i]);
+            next = components[i].writeGiven(out, values, next);
         }
+        return next;
     }
 
     @Override

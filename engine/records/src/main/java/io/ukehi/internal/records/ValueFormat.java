@@ -6,7 +6,7 @@ import java.util.Map;
 /**
  * Builds the coders of a value.
  * <p>
- * Null has no encoding, because {@code Optional} already says that a value is absent. {@code Instant}, {@code UUID},
+ * Null has no encoding, because {@code Optional} already says that a value is absent. Dates, times, {@code UUID},
  * enumerations and records have no default, because the year 1970 or the first constant would pass for real data.
  */
 final class ValueFormat
@@ -32,7 +32,8 @@ final class ValueFormat
         {
             case final Plain plain -> PlainCoders.of(plain);
             case final Shape.OptionalOf optional -> new ContainerCoders.OfOptional(coder(optional.content()));
-            case final Shape.ListOf list -> new ContainerCoders.OfList(coder(list.element()));
+            case final Shape.ListOf list ->
+                new ContainerCoders.OfList(coder(list.element()), Plain.STRING == list.element());
             case final Shape.SetOf set -> new ContainerCoders.OfSet(coder(set.element()));
             case final Shape.MapOf map -> new ContainerCoders.OfMap(coder(map.key()), coder(map.value()));
             case final Shape.EnumOf constants -> keep(shape, new EnumCoder(constants, false));

@@ -95,10 +95,10 @@ final class ValueParts implements CommandParts
             case SHORT -> leaf(Kind.VARINT, Short.BYTES, true);
             case CHAR -> leaf(Kind.VARINT, Character.BYTES, false);
             case INT -> leaf(Kind.VARINT, Integer.BYTES, true);
-            case LONG -> leaf(Kind.VARINT, Long.BYTES, true);
+            case LONG, LOCAL_DATE, LOCAL_TIME -> leaf(Kind.VARINT, Long.BYTES, true);
             case UUID -> leaf(Kind.FIXED, 2 * Long.BYTES, true);
             case STRING, BYTES -> leaf(Kind.BYTES, 0, false);
-            case INSTANT, DURATION -> leaf(Kind.TIME, 0, true);
+            case INSTANT, DURATION, LOCAL_DATE_TIME -> leaf(Kind.TIME, 0, true);
             case FLOAT -> new Node(Kind.FIXED, -1, Float.BYTES, false, null, null);
             case DOUBLE -> new Node(Kind.FIXED, -1, Double.BYTES, false, null, null);
             case DECIMAL -> new Node(Kind.DECIMAL, -1, 0, false, null, null);
