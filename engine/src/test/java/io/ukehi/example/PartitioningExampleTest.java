@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -70,7 +71,7 @@ class PartitioningExampleTest
     void shouldShowPartsOfTheProgramThatIsTested()
     {
         final Matcher part = Pattern.compile("(?s)```java\n(.*?)```").matcher(Manual.page("membership.md"));
-        for (int i = 0; i < 4; i++)
+        for (int i = 0; i < 5; i++)
         {
             assertTrue(part.find());
             assertTrue(Manual.isExcerpt(part.group(1)), part::group);
@@ -189,16 +190,17 @@ class PartitioningExampleTest
         int moved = 0;
         for (int i = 0; i < 3000; i++)
         {
-            final long hash = hash("order " + i, 0);
-            final RingMove move = moves.stream().filter(range -> range.contains(hash)).findFirst().orElse(null);
-            if (null == move)
+            final String key = "order " + i;
+            final long hash = ConsistentHashRing.hashOf(key);
+            final Optional<RingMove> move = moves.stream().filter(range -> range.contains(hash)).findFirst();
+            if (move.isEmpty())
             {
                 assertSame(two.nodeAt(hash), three.nodeAt(hash));
             }
             else
             {
                 moved++;
-                assertEquals("orders-3", move.to().name());
+                assertEquals("orders-3", move.get().to().name());
             }
         }
         assertEquals(1000, moved, 150);

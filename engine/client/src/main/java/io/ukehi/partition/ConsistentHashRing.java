@@ -27,6 +27,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * % at 150 virtual nodes, and hardly ever as much as 10 %. With one point for each virtual node it would be 8 %, and
  * more than 10 % for every ninth set of names.
  * <p>
+ * A ring may begin without nodes. Its preference lists are then empty, and the lookups of one node throw an
+ * {@link IllegalStateException}.
+ * <p>
  * A ring is immutable and thread-safe. A lookup is a hash and a binary search, and allocates nothing. Creating a ring
  * takes time, and 12 bytes of memory for each point.
  */
@@ -52,7 +55,7 @@ public final class ConsistentHashRing
     /**
      * Creates a ring with {@link #VIRTUAL_NODES_DEFAULT} virtual nodes for each unit of weight.
      *
-     * @param nodes one or more nodes with different names, in any order.
+     * @param nodes the nodes, with different names, in any order.
      */
     public ConsistentHashRing(final Collection<RingNode> nodes)
     {
@@ -62,9 +65,9 @@ public final class ConsistentHashRing
     /**
      * Creates a ring.
      *
-     * @param nodes        one or more nodes with different names, in any order.
+     * @param nodes        the nodes, with different names, in any order.
      * @param virtualNodes the number of virtual nodes for each unit of weight, 1 or more.
-     * @throws IllegalArgumentException if there is no node, two have the same name, or there are more than {@link
+     * @throws IllegalArgumentException if two nodes have the same name, or there are more than {@link
      *                                  #MAX_POINTS} points.
      */
     public ConsistentHashRing(final Collection<RingNode> nodes, final int virtualNodes)
@@ -90,10 +93,9 @@ public final class ConsistentHashRing
 
     private void check()
     {
-        if (0 == nodes.length || virtualNodes < 1)
+        if (virtualNodes < 1)
         {
-            throw new IllegalArgumentException(
-                "a ring needs at least one node and one virtual node: " + nodes.length + ", " + virtualNodes);
+            throw new IllegalArgumentException("a ring needs at least one virtual node: " + virtualNodes);
         }
         long count = 0;
         for (int i = 0; i < nodes.length; i++)
@@ -121,7 +123,7 @@ public final class ConsistentHashRing
     private static long[] sortedDistinct(final long[] values)
     {
         Arrays.sort(values);
-        int size = 1;
+        int size = Math.min(1, values.length);
         for (int i = 1; i < values.length; i++)
         {
             if (values[i] != values[size - 1])
@@ -152,6 +154,10 @@ public final class ConsistentHashRing
         {
             throw new IllegalArgumentException("no node of the ring is called " + name);
         }
+        if (fewer.isEmpty())
+        {
+            throw new IllegalArgumentException(name + " is the only node of the ring: add another one first");
+        }
         return new ConsistentHashRing(fewer, virtualNodes);
     }
 
@@ -167,16 +173,35 @@ public final class ConsistentHashRing
         return virtualNodes;
     }
 
-    /** Returns the node of a numeric key. The key is hashed as 8 bytes in little-endian order. */
+    /** Returns the hash of a numeric key, as 8 bytes in little-endian order, for {@link RingMove#contains}. */
+    public static long hashOf(final long key)
+    {
+        return XxHash64.hash(key);
+    }
+
+    /** Returns the hash of a key in UTF-8. Unlike the other two forms, this one allocates. */
+    public static long hashOf(final String key)
+    {
+        final UnsafeBuffer bytes = new UnsafeBuffer(key.getBytes(UTF_8));
+        return hashOf(bytes, 0, bytes.capacity());
+    }
+
+    /** Returns the hash of a key in a buffer. */
+    public static long hashOf(final DirectBuffer buffer, final int offset, final int length)
+    {
+        return XxHash64.hash(buffer, offset, length, 0);
+    }
+
+    /** Returns the node of a numeric key. */
     public RingNode nodeFor(final long key)
     {
-        return nodeAt(XxHash64.hash(key));
+        return nodeAt(hashOf(key));
     }
 
     /** Returns the node of a key in a buffer. */
     public RingNode nodeFor(final DirectBuffer buffer, final int offset, final int length)
     {
-        return nodeAt(XxHash64.hash(buffer, offset, length, 0));
+        return nodeAt(hashOf(buffer, offset, length));
     }
 
     /** Returns the node to which a hash belongs. */
@@ -188,6 +213,10 @@ public final class ConsistentHashRing
     /** Position in {@link #nodes()} of the node to which a hash belongs. */
     int ownerAt(final long hash)
     {
+        if (0 == points.length)
+        {
+            throw new IllegalStateException("the ring has no node: use the ring that withNode returns");
+        }
         return owners[successor(hash)];
     }
 
@@ -215,13 +244,13 @@ public final class ConsistentHashRing
      */
     public int preferenceList(final long key, final RingNode[] list)
     {
-        return walk(XxHash64.hash(key), list, Math.min(list.length, nodes.length), false);
+        return walk(hashOf(key), list, Math.min(list.length, nodes.length), false);
     }
 
     /** As {@link #preferenceList(long, RingNode[])}, for a key in a buffer. */
     public int preferenceList(final DirectBuffer buffer, final int offset, final int length, final RingNode[] list)
     {
-        return walk(XxHash64.hash(buffer, offset, length, 0), list, Math.min(list.length, nodes.length), false);
+        return walk(hashOf(buffer, offset, length), list, Math.min(list.length, nodes.length), false);
     }
 
     /**
@@ -232,17 +261,21 @@ public final class ConsistentHashRing
      */
     public int zonePreferenceList(final long key, final RingNode[] list)
     {
-        return walk(XxHash64.hash(key), list, Math.min(list.length, zones), true);
+        return walk(hashOf(key), list, Math.min(list.length, zones), true);
     }
 
     /** As {@link #zonePreferenceList(long, RingNode[])}, for a key in a buffer. */
     public int zonePreferenceList(final DirectBuffer buffer, final int offset, final int length, final RingNode[] list)
     {
-        return walk(XxHash64.hash(buffer, offset, length, 0), list, Math.min(list.length, zones), true);
+        return walk(hashOf(buffer, offset, length), list, Math.min(list.length, zones), true);
     }
 
     private int walk(final long hash, final RingNode[] list, final int wanted, final boolean isByZone)
     {
+        if (0 == wanted)
+        {
+            return 0;
+        }
         int count = 0;
         for (int at = successor(hash); count < wanted; at = at + 1 < points.length ? at + 1 : 0)
         {
@@ -278,10 +311,21 @@ public final class ConsistentHashRing
 
     /**
      * Returns the ranges of hashes whose node differs between this ring and the next, in ascending order, each as long
-     * as possible. Nodes with the same name count as the same node.
+     * as possible. Nodes with the same name count as the same node. A key moves if one of the ranges contains its
+     * {@link #hashOf(long) hash}. A ring without nodes has no keys, so nothing moves from it.
+     *
+     * @throws IllegalArgumentException if only the next ring has no node.
      */
     public List<RingMove> diff(final ConsistentHashRing next)
     {
+        if (0 == nodes.length)
+        {
+            return new ArrayList<>();
+        }
+        if (0 == next.nodes.length)
+        {
+            throw new IllegalArgumentException("the next ring has no node to which the keys could move");
+        }
         final long[] both = Arrays.copyOf(points, points.length + next.points.length);
         System.arraycopy(next.points, 0, both, points.length, next.points.length);
         final long[] ends = sortedDistinct(both);

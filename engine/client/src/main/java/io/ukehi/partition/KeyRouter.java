@@ -1,11 +1,7 @@
 package io.ukehi.partition;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.ukehi.internal.checksum.XxHash64;
 import java.util.function.Function;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Routes keys to clusters: each node of a ring has a target, such as the {@link io.ukehi.client.UkehiClient} of a
@@ -30,12 +26,16 @@ public final class KeyRouter<T>
     /**
      * Creates a router for a ring.
      *
-     * @param ring     the ring that assigns keys to nodes.
+     * @param ring     the ring that assigns keys to nodes. It must have a node.
      * @param targetOf returns the target of a node, which must not be null. It is called once for each node.
      */
     @SuppressWarnings("unchecked")
     public KeyRouter(final ConsistentHashRing ring, final Function<RingNode, T> targetOf)
     {
+        if (ring.nodes().isEmpty())
+        {
+            throw new IllegalArgumentException("a router needs a ring with at least one node");
+        }
         this.ring = ring;
         this.targets = (T[])new Object[ring.nodes().size()];
         for (int i = 0; i < targets.length; i++)
@@ -58,19 +58,18 @@ public final class KeyRouter<T>
     /** Returns the target for a numeric key. */
     public T route(final long key)
     {
-        return targets[ring.ownerAt(XxHash64.hash(key))];
+        return targets[ring.ownerAt(ConsistentHashRing.hashOf(key))];
     }
 
     /** Returns the target for a key, which is hashed as UTF-8. Unlike the other lookups, this one allocates. */
     public T route(final String key)
     {
-        final UnsafeBuffer bytes = new UnsafeBuffer(key.getBytes(UTF_8));
-        return route(bytes, 0, bytes.capacity());
+        return targets[ring.ownerAt(ConsistentHashRing.hashOf(key))];
     }
 
     /** Returns the target for a key in a buffer. */
     public T route(final DirectBuffer buffer, final int offset, final int length)
     {
-        return targets[ring.ownerAt(XxHash64.hash(buffer, offset, length, 0))];
+        return targets[ring.ownerAt(ConsistentHashRing.hashOf(buffer, offset, length))];
     }
 }

@@ -14,7 +14,11 @@ public record RingMove(long after, long upTo, RingNode from, RingNode to)
 {
     private static final double RING = 0x1p64;
 
-    /** Whether a hash is in the range. */
+    /**
+     * Whether a hash is in the range.
+     *
+     * @param hash the result of {@link ConsistentHashRing#hashOf(long)}, and never a numeric key itself.
+     */
     public boolean contains(final long hash)
     {
         return Long.compareUnsigned(hash - after - 1, upTo - after - 1) <= 0;

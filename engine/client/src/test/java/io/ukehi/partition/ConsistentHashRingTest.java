@@ -20,6 +20,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -369,9 +370,37 @@ class ConsistentHashRingTest
     // ---- what cannot be
 
     @Test
+    void shouldBeginEmpty()
+    {
+        final ConsistentHashRing empty = new ConsistentHashRing(List.of());
+
+        assertThrows(IllegalStateException.class, () -> empty.nodeFor(1));
+        assertEquals(0, empty.preferenceList(1, new RingNode[2]));
+        assertEquals(0, empty.zonePreferenceList(1, new RingNode[2]));
+        assertEquals(List.of(), empty.diff(ring(1)));
+        assertEquals(ring(1), empty.withNode(nodes(1).getFirst()));
+    }
+
+    @Test
+    void shouldHaveTheHashesOfExactlyTheMovedKeysInItsMoves()
+    {
+        final KeyRouter<String> before = new KeyRouter<>(ring(3), RingNode::name);
+        final KeyRouter<String> after = new KeyRouter<>(ring(4), RingNode::name);
+        final List<RingMove> moves = before.ring().diff(after.ring());
+        final LongPredicate isMoved = hash -> moves.stream().anyMatch(move -> move.contains(hash));
+        for (long key = 0; key < 1000; key++)
+        {
+            final String text = "caf\u00e9 " + key;
+            assertEquals(!before.route(key).equals(after.route(key)), isMoved.test(ConsistentHashRing.hashOf(key)));
+            assertEquals(!before.route(text).equals(after.route(text)), isMoved.test(ConsistentHashRing.hashOf(text)));
+        }
+    }
+
+    @Test
     void shouldRefuseWhatCannotBeARing()
     {
-        assertRefused(() -> new ConsistentHashRing(List.of()));
+        assertRefused(() -> ring(1).diff(ring(0)));
+        assertRefused(() -> new KeyRouter<>(ring(0), RingNode::name));
         assertRefused(() -> new ConsistentHashRing(nodes(2), 0));
         assertRefused(() -> new ConsistentHashRing(nodes(2), ConsistentHashRing.MAX_POINTS));
         assertRefused(() -> ring(3).withNode(new RingNode("node-2", 2)));
