@@ -348,4 +348,15 @@ class ReplayTest
             print(0, "--machine", Bank.class.getName(), "--table", "1"));
         assertEquals("", print(1, "--quiet"));
     }
+
+    @Test
+    void shouldSayThatNothingMatchesAKeyAndShowOne()
+    {
+        final Tool.Result result = Tool.capture(System.in, false, () -> new CommandLine(new ReplayCommand()).execute(
+            root.resolve("archive").toString(), "--machine", Bank.class.getName(), "--key", "1,2"));
+
+        assertEquals(0, result.code());
+        assertEquals("", result.printed());
+        assertTrue(result.complaint().matches("(?s).*nothing matches --key 1,2.* key is \"ann\".*"), result::complaint);
+    }
 }

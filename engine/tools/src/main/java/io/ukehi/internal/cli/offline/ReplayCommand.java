@@ -23,7 +23,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -68,7 +67,8 @@ public final class ReplayCommand implements Callable<Integer>
         names = "--key",
         paramLabel = "TEXT",
         description = "Prints only what changes a row whose key is this text or has it as a component or a word " +
-            "(4711 in order/4711), and the commands that name it and change no row. Of a command with more than " +
+            "(4711 in order/4711), and the commands that name it and change no row. Give a composite key as it " +
+            "is printed, or with some of its components: '{\"w\":1,\"d\":2}'. Of a command with more than " +
             "1,000 rows, \"otherRows\" only counts those that do not match.")
     private String key;
 
@@ -103,6 +103,10 @@ public final class ReplayCommand implements Callable<Integer>
     private PrintStream results;
     private PrintWriter out;
     private long lineCount;
+    /** Null without {@code --key}. */
+    private KeyFilter filter;
+    /** The example for a user whose key matches nothing. */
+    private Object firstKey;
 
     /** Ends the replay when nobody reads its output any more. */
     private static final class OutputClosed extends RuntimeException
@@ -118,6 +122,7 @@ public final class ReplayCommand implements Callable<Integer>
             throw new IllegalStateException("--table goes only with --to and --key, and --quiet not with --key");
         }
 
+        filter = null == key ? null : new KeyFilter(key);
         clipRange();
         results = System.out;
         out = new PrintWriter(new OutputStreamWriter(results, StandardCharsets.UTF_8));
@@ -201,7 +206,7 @@ public final class ReplayCommand implements Callable<Integer>
         {
             replay.forEachRow(table, row ->
             {
-                if (null == key || StepText.mentions(row.key(), key))
+                if (isWanted(row))
                 {
                     endLine(Json.of(StepText.of(row)));
                 }
@@ -209,6 +214,12 @@ public final class ReplayCommand implements Callable<Integer>
         }
         out.flush();
 
+        if (null != key && 0 == lineCount)
+        {
+            System.err.println("ukehi: nothing matches --key " + key + (null == firstKey ? "" :
+                ". Give one component, or a whole key as this command prints it, within the shell's single quotes. " +
+                "The first key is " + Json.of(StepText.plain(firstKey))));
+        }
         System.err.println("replayed up to entry " + index + ", state digest " + Output.hex(replay.stateDigest()) +
             (0 == replay.checkedIndex() ? ". No check was compared" +
             (machine.isGiven() ? "" : ". If the cluster does not run the built-in store, add --jar") :
@@ -217,12 +228,16 @@ public final class ReplayCommand implements Callable<Integer>
             ", but replies differ, first before entry " + replay.otherRepliesIndex()) + ". " + replay.source());
     }
 
+    private boolean isWanted(final ReplayStep.Row row)
+    {
+        firstKey = null == firstKey ? row.key() : firstKey;
+        return null == filter || filter.isIn(row.key());
+    }
+
     private void onStep(final ReplayStep step)
     {
         final List<ReplayStep.Row> rows = step.rows();
-        final Predicate<ReplayStep.Row> isWanted = row -> null == key || StepText.mentions(row.key(), key);
-        if (null != key &&
-            (rows.isEmpty() ? !StepText.mentions(step.command(), key) : rows.stream().noneMatch(isWanted)))
+        if (null != filter && (rows.isEmpty() ? !filter.isIn(step.command()) : rows.stream().noneMatch(this::isWanted)))
         {
             return;
         }
@@ -232,7 +247,7 @@ public final class ReplayCommand implements Callable<Integer>
         int count = 0;
         for (final ReplayStep.Row row : rows)
         {
-            if (rows.size() <= MAX_ROWS_BESIDE_KEY || isWanted.test(row))
+            if (rows.size() <= MAX_ROWS_BESIDE_KEY || isWanted(row))
             {
                 out.append(0 == count++ ? "" : ",").append(Json.of(StepText.of(row)));
             }

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 final class StepText
 {
     /** No component of a record can have this name. */
-    private static final String TYPE = "@type";
+    static final String TYPE = "@type";
 
     private static final ClassValue<List<Method>> ACCESSORS = new ClassValue<>()
     {
@@ -76,46 +76,6 @@ final class StepText
     private static String nameOf(final Enum<?> constant)
     {
         return constant.name().toLowerCase(Locale.ROOT);
-    }
-
-    /** Whether a value or one of its components, at any depth, is this text or has it as a word. */
-    static boolean mentions(final Object value, final String text)
-    {
-        return isOrHas(plain(value), text);
-    }
-
-    private static boolean isOrHas(final Object plain, final String text)
-    {
-        return switch (plain)
-        {
-            case null -> false;
-            case final Map<?, ?> map ->
-                map.entrySet().stream().anyMatch(one -> !TYPE.equals(one.getKey()) && isOrHas(one.getValue(), text));
-            case final List<?> list -> list.stream().anyMatch(one -> isOrHas(one, text));
-            case final String string -> hasWord(string, text);
-            default -> text.equals(plain.toString());
-        };
-    }
-
-    /** So "4711" is found in "order/4711", but not in "order/47110". */
-    private static boolean hasWord(final String string, final String word)
-    {
-        for (int at = word.isEmpty() ? -1 : string.indexOf(word); at >= 0; at = string.indexOf(word, at + 1))
-        {
-            if (isBoundary(string, at) && isBoundary(string, at + word.length()))
-            {
-                return true;
-            }
-        }
-
-        return string.equals(word);
-    }
-
-    private static boolean isBoundary(final String string, final int at)
-    {
-        return 0 == at || string.length() == at ||
-            !Character.isLetterOrDigit(string.codePointBefore(at)) ||
-            !Character.isLetterOrDigit(string.codePointAt(at));
     }
 
     static Object plain(final Object value)
