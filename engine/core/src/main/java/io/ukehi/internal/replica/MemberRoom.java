@@ -77,6 +77,7 @@ public final class MemberRoom implements LimitUse
         keysByPlan = plan.planned.keys();
         longestSnapshot = plan.snapshotLength;
         snapshots.reserve.ofAllGroups = plan.reserved;
+        snapshots.retention.plannedSpace = Room.spaceFor(plan.snapshotLength);
         SharedLimit.ALL.forEach(limit -> limit.setCapacity(config, plan.planned.of(limit)));
     }
 

@@ -57,6 +57,9 @@ final class Retention
     private long bestOwnLength;
     /** The greatest sum of both in this run. */
     private long greatestSpace;
+    private long lastOwnLength;
+    /** The bytes of the disk that this group's limits count on. */
+    long plannedSpace;
     /** Free bytes of the disk at the last look. */
     long freeLength = Long.MAX_VALUE;
     /** Null if the member has no archive. */
@@ -103,6 +106,12 @@ final class Retention
         return greatestSpace - log.diskLength() - store.diskLength();
     }
 
+    /** The bytes that would be free without any other files, also those from before this run. */
+    long unsharedLength()
+    {
+        return regainableLength() + Math.max(0, plannedSpace - greatestSpace);
+    }
+
     /** A member with a full disk is out of service. The limits of the others need not follow it down. */
     private void noteSpace()
     {
@@ -112,8 +121,10 @@ final class Retention
         {
             bestOwnLength = ownLength;
             bestFreeLength = freeLength;
-            greatestSpace = Math.max(greatestSpace, ownLength + freeLength);
+            // The free length is one look old, so it still includes the bytes that were written since then.
+            greatestSpace = Math.max(greatestSpace, Math.min(ownLength, lastOwnLength) + freeLength);
         }
+        lastOwnLength = ownLength;
     }
 
     /** Whether so little is free that the next snapshot cannot wait for those of other members. */

@@ -21,6 +21,8 @@ final class SnapshotReserve
     AtomicLong ofAllGroups = new AtomicLong();
     /** As {@link Retention#regainableLength()}. */
     long regainableLength;
+    /** As {@link Retention#unsharedLength()}. */
+    long unsharedLength;
 
     private final RaftLog log;
     private final SnapshotLength length;
@@ -79,14 +81,21 @@ final class SnapshotReserve
     {
         final long expected = length.expected() + error;
         final long least = expected - length.keysLength;
-        if (wasFull && haveKeysExpired && regainableLength < length.expected())
-        {
-            reserve(least, least, freeLength);
-            return;
-        }
         // A state of unknown size may have grown.
         final long growth = GROWTH_SEGMENTS * segmentLength + (length.stateSize < 0 ? least / 4 : 0);
-        reserve(wasFull ? least : least / 2, expected + expected / 8 + growth, freeLength);
+        final long ample = expected + expected / 8 + growth;
+        final boolean mayTakeRoomOfKeys = wasFull && haveKeysExpired &&
+            !isJustEnough(regainableLength, ample) && !isJustEnough(unsharedLength, ample);
+        reserve(wasFull ? least : least / 2, mayTakeRoomOfKeys ? least : ample, freeLength);
+    }
+
+    /**
+     * Whether the whole snapshot would fit into the room that may come back, but no further log beside it. With less
+     * room, only entries that remove keys can help. With more, these entries do no harm.
+     */
+    private boolean isJustEnough(final long room, final long ample)
+    {
+        return room >= length.expected() && room - segmentLength < ample + overhead;
     }
 
     /** @param logLength between the last snapshot and this one. */
