@@ -124,12 +124,12 @@ final class EmbeddedCommands
     {
         if (isClosed)
         {
-            return UkehiNode.CLOSED;
+            return RefusedCommandException.CLOSED;
         }
         final long maxId = maxOfferedId;
         if (Long.MAX_VALUE != maxId && nextCorrelationId.get() > maxId)
         {
-            return UkehiNode.BACK_PRESSURED;
+            return RefusedCommandException.BACK_PRESSURED;
         }
         final long correlationId = nextCorrelationId.getAndIncrement();
         try
@@ -153,11 +153,11 @@ final class EmbeddedCommands
     {
         if (isClosed)
         {
-            return CompletableFuture.failedFuture(new RefusedCommandException(UkehiNode.CLOSED));
+            return CompletableFuture.failedFuture(new RefusedCommandException(RefusedCommandException.CLOSED));
         }
         final CompletableFuture<CommandResult> future = newFutures.create();
         final long correlationId = nextCorrelationId.getAndIncrement();
-        long result = UkehiNode.CLOSED;
+        long result = RefusedCommandException.CLOSED;
         try
         {
             futures.put(correlationId, future);
@@ -195,7 +195,7 @@ final class EmbeddedCommands
         // Checked after the id is taken. Either free() sees the id and waits, or this thread sees that it is closed.
         if (isClosed)
         {
-            return UkehiNode.CLOSED;
+            return RefusedCommandException.CLOSED;
         }
         if (length < 0)
         {
@@ -203,7 +203,7 @@ final class EmbeddedCommands
         }
         if (length > maxCommandLength)
         {
-            return UkehiNode.TOO_LARGE;
+            return RefusedCommandException.TOO_LARGE;
         }
         if (0 != length)
         {
@@ -213,14 +213,14 @@ final class EmbeddedCommands
         final int claim = ring.tryClaim(COMMAND_TYPE, CommandEntryDecoder.BLOCK_LENGTH + length);
         if (claim < 0)
         {
-            return UkehiNode.BACK_PRESSURED;
+            return RefusedCommandException.BACK_PRESSURED;
         }
         // Checked again after the claim. Either close() sees the claim and waits for it, or this thread sees that the
         // node is closed.
         if (isClosed)
         {
             ring.abort(claim);
-            return UkehiNode.CLOSED;
+            return RefusedCommandException.CLOSED;
         }
         final MutableDirectBuffer target = ring.buffer();
         target.putLong(claim + SESSION_ID_OFFSET, sessionId, LITTLE_ENDIAN);

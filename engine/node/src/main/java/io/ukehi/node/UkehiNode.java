@@ -58,13 +58,13 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class UkehiNode implements AutoCloseable
 {
     /** Result of {@link #offer}: the queue is full now, or holds about a second of work for the state machine. */
-    public static final long BACK_PRESSURED = -2;
+    public static final long BACK_PRESSURED = RefusedCommandException.BACK_PRESSURED;
 
     /** Result of {@link #offer}: the node is closed or has failed. */
-    public static final long CLOSED = -4;
+    public static final long CLOSED = RefusedCommandException.CLOSED;
 
     /** Result of {@link #offer}: the command is longer than {@link NodeContext#maxCommandLength()}. */
-    public static final long TOO_LARGE = -5;
+    public static final long TOO_LARGE = RefusedCommandException.TOO_LARGE;
 
     private final NodeContext context;
     private final NodeParts parts;
