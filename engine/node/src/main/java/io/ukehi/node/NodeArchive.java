@@ -47,7 +47,7 @@ final class NodeArchive implements AutoCloseable
     void feedFrom(final Replica replica, final MemberStart start, final RaftConfig config)
     {
         member = start.forArchive(config, Platform.kubernetesNamespace(), context.groups(),
-            new ReadOnlyStorage(Path.of(context.dataDirectoryName())), NodeBackup.snapshotFiles(context));
+            new ReadOnlyStorage(Path.of(context.dataDirectoryName())), NodeStorage.snapshotFiles(context));
         replica.archive(link, context.archiveBacklog());
     }
 

@@ -1,13 +1,9 @@
 package io.ukehi.node;
 
 import io.ukehi.internal.http.ServedMember;
-import io.ukehi.internal.replica.MemberDirectory;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.snapshot.BackupSource;
 import io.ukehi.internal.snapshot.SnapshotHold;
-import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -67,17 +63,9 @@ record NodeBackup(NodeContext context, NodeParts parts)
             return ServedMember.Backup.refused(
                 "this member's snapshot is damaged, and not replaced yet: ask another member");
         }
-        final BackupSource content = new BackupSource(snapshotFiles(context), snapshot);
+        final BackupSource content = new BackupSource(NodeStorage.snapshotFiles(context), snapshot);
         return new ServedMember.Backup(
             null, snapshot.manifest().index(), false, content, content.left(), context.snapshotTransferRate());
-    }
-
-    static BackupSource.Files snapshotFiles(final NodeContext context)
-    {
-        final Path directory = Path.of(context.dataDirectoryName(), MemberDirectory.SNAPSHOT_DIRECTORY);
-
-        return name -> Files.notExists(directory.resolve(name)) ?
-            InputStream.nullInputStream() : Files.newInputStream(directory.resolve(name));
     }
 
     /** Null if the duty cycle does not answer, or does not run yet. */

@@ -15,6 +15,7 @@ import io.ukehi.internal.replica.MemberStart;
 import io.ukehi.internal.replica.SessionGate;
 import io.ukehi.internal.report.ErrorLog;
 import io.ukehi.internal.settings.NodeAddress;
+import io.ukehi.internal.snapshot.BackupSource;
 import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.internal.snapshot.SnapshotStore;
@@ -22,6 +23,8 @@ import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.internal.storage.Origin;
 import io.ukehi.internal.storage.Storage;
 import io.ukehi.log.WriteMode;
+import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
@@ -191,5 +194,13 @@ final class NodeStorage
     void close(final boolean isHealthy)
     {
         CloseHelper.closeAll(errors, isHealthy ? log : null, start, snapshotStorage, storage);
+    }
+
+    static BackupSource.Files snapshotFiles(final NodeContext context)
+    {
+        final Path directory = Path.of(context.dataDirectoryName(), MemberDirectory.SNAPSHOT_DIRECTORY);
+
+        return name -> Files.notExists(directory.resolve(name)) ?
+            InputStream.nullInputStream() : Files.newInputStream(directory.resolve(name));
     }
 }
