@@ -4,15 +4,16 @@ import io.ukehi.internal.http.ServedMember;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.snapshot.BackupSource;
 import io.ukehi.internal.snapshot.SnapshotHold;
+import io.ukehi.internal.thread.Sleeper;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Serves the newest snapshot as a backup. A thread of the HTTP endpoint reads the files. The duty cycle only protects
- * them from deletion, and takes a snapshot if the newest one is too old.
+ * them from deletion, and takes a snapshot if the newest one is too old. The agent is null while the node opens.
  */
-record NodeBackup(NodeContext context, NodeParts parts)
+record NodeBackup(NodeContext context, NodeAgent agent, Sleeper sleeper)
 {
     /** Shorter than the time that the HTTP endpoint allows for a request. */
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(3);
@@ -71,7 +72,6 @@ record NodeBackup(NodeContext context, NodeParts parts)
     /** Null if the duty cycle does not answer, or does not run yet. */
     private Found find(final long index) throws InterruptedException
     {
-        final NodeAgent agent = parts.agent;
         if (null == agent)
         {
             return null;
@@ -85,7 +85,7 @@ record NodeBackup(NodeContext context, NodeParts parts)
                 found.snapshot.close();
             }
         });
-        parts.wake();
+        sleeper.wake();
         try
         {
             return answer.completeOnTimeout(null, TIMEOUT_NS, TimeUnit.NANOSECONDS).get();

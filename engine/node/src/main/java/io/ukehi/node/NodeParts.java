@@ -104,7 +104,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
     private final Runnable[] releaseSteps;
 
     /** Null until the threads start. */
-    volatile HangWatch hangs;
+    private volatile HangWatch hangs;
 
     /**
      * Prepares the parts. {@link #launch()} opens them.
@@ -180,8 +180,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
             driver.securedBy(aeron.security);
             driver.limitedBy(aeron.memory.streams);
             driver.claims(context.clusterId(), context.ipcIngress(), context.parts.frontendConfig().ipcStreamId());
-            http = context.groups() > 1 ?
-                null : ServedNode.open(context, new ServedNode(context, this), security, errors);
+            http = context.groups() > 1 ? null : ServedNode.open(context, served(), security, errors);
             OwnHost.await(context.memberId(), context.listen().host(), context.bootstrapTimeoutNs(), clock, errors);
             open();
             if (storage.isEmpty())
@@ -368,14 +367,15 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
         sleeper.wake();
     }
 
-    /** Errors by kind. Any thread. */
-    Map<String, Long> errorCounts()
+    /** The node as its operators see it. Any thread, also before the launch. */
+    ServedNode served()
     {
-        return errors.countByKind();
+        return new ServedNode(context, counters, events, storage, archive, aeron, commands, requests, sleeper,
+            this::dropCounts, () -> agent, () -> hangs);
     }
 
     /** Invalid messages dropped, by reason. Any thread. */
-    Map<String, Long> dropCounts()
+    private Map<String, Long> dropCounts()
     {
         final Map<String, Long> counts = new TreeMap<>();
         for (final DropReason reason : DropReason.values())

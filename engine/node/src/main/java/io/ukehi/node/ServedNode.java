@@ -18,6 +18,7 @@ import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.report.ErrorLog;
 import io.ukehi.internal.security.Validity;
 import io.ukehi.internal.settings.NodeAddress;
+import io.ukehi.internal.thread.Sleeper;
 import io.ukehi.internal.timing.LatencyHistogram;
 import io.ukehi.metrics.Metric;
 import java.io.IOException;
@@ -36,13 +37,26 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
  * A node as its HTTP endpoint and its program see it. It reads counters, and asks the duty cycle for values of one
- * moment. Any thread may use it.
+ * moment. Any thread may use it, also while the node opens and has neither an agent nor a hang watch.
  */
-final class ServedNode implements ServedMember
+record ServedNode(
+    NodeContext context,
+    NodeCounters counters,
+    NodeEvents nodeEvents,
+    NodeStorage storage,
+    NodeArchive archive,
+    NodeAeron aeron,
+    EmbeddedCommands commands,
+    EmbeddedRequests requests,
+    Sleeper sleeper,
+    Supplier<Map<String, Long>> dropCounts,
+    Supplier<NodeAgent> agentOrNull,
+    Supplier<HangWatch> hangsOrNull) implements ServedMember
 {
     private static final long REPORT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long CATCH_UP_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
@@ -51,10 +65,6 @@ final class ServedNode implements ServedMember
     private static final long ADMIN_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(4);
     private static final List<String> STATUS_NAMES =
         Stream.of(NodeCounters.Kind.values()).map(kind -> camelCase(kind.label())).toList();
-
-    private final NodeContext context;
-    private final NodeParts parts;
-    private final NodeCounters counters;
 
     /** All counters at one moment, and what has no counter. Another thread makes it, the duty cycle fills it. */
     private static final class Report
@@ -119,13 +129,6 @@ final class ServedNode implements ServedMember
         {
             return values[kind.ordinal()];
         }
-    }
-
-    ServedNode(final NodeContext context, final NodeParts parts)
-    {
-        this.context = context;
-        this.parts = parts;
-        this.counters = parts.counters;
     }
 
     /**
@@ -206,8 +209,8 @@ final class ServedNode implements ServedMember
     @Override
     public String livenessProblem()
     {
-        final HangWatch hangs = parts.hangs;
-        final NodeAgent agent = parts.agent;
+        final HangWatch hangs = hangsOrNull.get();
+        final NodeAgent agent = agentOrNull.get();
         // The role follows a failure only when the program's callbacks have returned.
         final boolean isStopped = NodeRole.STOPPED == role() || null != agent && null != agent.failure();
         return isStopped ? "the member has stopped" : null == hangs ? null : hangs.problem();
@@ -221,11 +224,11 @@ final class ServedNode implements ServedMember
         {
             return "the member does not answer";
         }
-        if (parts.storage.log.isFull())
+        if (storage.log.isFull())
         {
             return "the member's disk is full: make room for its data directory";
         }
-        final String refused = null == parts.aeron.security ? null : parts.aeron.security.credentials().ownFault();
+        final String refused = null == aeron.security ? null : aeron.security.credentials().ownFault();
         if (null != refused)
         {
             return "no new client or member can connect, because " + refused;
@@ -281,14 +284,14 @@ final class ServedNode implements ServedMember
     /** Null if the duty cycle does not answer, or does not run yet. */
     private Report report(final boolean hasDigest, final int... memberIds) throws InterruptedException
     {
-        final NodeAgent agent = parts.agent;
+        final NodeAgent agent = agentOrNull.get();
         if (null == agent)
         {
             return null;
         }
         final Report report = new Report(hasDigest, memberIds);
         agent.execute(replica -> report.fill(counters, replica));
-        parts.wake();
+        sleeper.wake();
         return report.await(REPORT_TIMEOUT_NS) ? report : null;
     }
 
@@ -310,12 +313,12 @@ final class ServedNode implements ServedMember
             status.put(STATUS_NAMES.get(kind.ordinal()), report.get(kind));
         }
         status.put("role", nameOf(NodeRole.get((short)report.get(NodeCounters.Kind.ROLE))));
-        status.put("isDiskFull", parts.storage.log.isFull());
+        status.put("isDiskFull", storage.log.isFull());
         if (null != report.lack)
         {
             status.put("tooSmall", report.lack);
         }
-        final DriverSecurity security = parts.aeron.security;
+        final DriverSecurity security = aeron.security;
         if (null != security)
         {
             final Validity validity = security.credentials().firstToEnd();
@@ -332,22 +335,22 @@ final class ServedNode implements ServedMember
         status.put("clockOffsetSeconds", clockOffsetSeconds());
         if (hasArchive())
         {
-            parts.archive.describe(status);
+            archive.describe(status);
         }
         status.put("stateDigest", hex(report.stateDigest));
-        status.put("commitTimes", valuesOf(parts.agent.commitTimes()));
-        status.put("forceTimes", valuesOf(parts.storage.log.fsyncTimes()));
+        status.put("commitTimes", valuesOf(agentOrNull.get().commitTimes()));
+        status.put("forceTimes", valuesOf(storage.log.fsyncTimes()));
         return status;
     }
 
     private boolean hasArchive()
     {
-        return null != parts.archive && !parts.archive.link.isRehearsal;
+        return null != archive && !archive.link.isRehearsal;
     }
 
     private double clockOffsetSeconds()
     {
-        final NodeAgent agent = parts.agent;
+        final NodeAgent agent = agentOrNull.get();
         return null == agent ? 0 : agent.clockOffsetMs / 1e3;
     }
 
@@ -367,7 +370,7 @@ final class ServedNode implements ServedMember
     @Override
     public List<Neighbour> neighbours() throws InterruptedException
     {
-        final NodeAgent agent = parts.agent;
+        final NodeAgent agent = agentOrNull.get();
         final Configuration members = null == agent ? Configuration.NONE : agent.member.configuration();
         final int[] ids = members.members();
         final Report report = report(false, ids);
@@ -393,7 +396,7 @@ final class ServedNode implements ServedMember
     @Override
     public List<Map<String, Object>> events()
     {
-        return parts.events.history.newest().stream().map(event -> Map.<String, Object>of(
+        return nodeEvents.history.newest().stream().map(event -> Map.<String, Object>of(
             "timeMs", event.timeMs(), "level", event.level(), "text", event.text(), "count", event.count())).toList();
     }
 
@@ -401,8 +404,8 @@ final class ServedNode implements ServedMember
     public Outcome administer(final AdminOperation operation, final int memberId, final String address)
         throws InterruptedException
     {
-        final CompletableFuture<AdminResult> answer = parts.requests.ask(operation, memberId, address);
-        parts.wake();
+        final CompletableFuture<AdminResult> answer = requests.ask(operation, memberId, address);
+        sleeper.wake();
         try
         {
             final AdminResult result = answer.get(ADMIN_TIMEOUT_NS, TimeUnit.NANOSECONDS);
@@ -422,7 +425,7 @@ final class ServedNode implements ServedMember
     @Override
     public Backup backUp(final long index) throws InterruptedException
     {
-        return new NodeBackup(context, parts).open(index);
+        return new NodeBackup(context, agentOrNull.get(), sleeper).open(index);
     }
 
     /** As text, because many programs would read such a random number of 64 bits as a double. */
@@ -453,19 +456,19 @@ final class ServedNode implements ServedMember
             "member", Integer.toString(context.memberId()), "cluster", Long.toString(context.clusterId()),
             "group", Integer.toString(context.groupId())));
         counters.measure(metrics);
-        parts.aeron.memory.measure(metrics);
+        aeron.memory.measure(metrics);
         if (hasArchive())
         {
-            parts.archive.measure(metrics);
+            archive.measure(metrics);
         }
         metrics.gauge("ukehi_clock_offset_seconds",
             "How far the members' clocks are ahead of cluster time", clockOffsetSeconds());
-        metrics.counters("ukehi_errors", "Errors reported, by kind", "kind", parts.errorCounts());
+        metrics.counters("ukehi_errors", "Errors reported, by kind", "kind", nodeEvents.errors.countByKind());
         metrics.counters("ukehi_messages_dropped",
-            "Invalid messages that were dropped before they reached Raft, by reason", "reason", parts.dropCounts());
+            "Invalid messages that were dropped before they reached Raft, by reason", "reason", dropCounts.get());
         metrics.gauge("ukehi_command_queue_bytes",
-            "Commands of the embedding program that wait for the duty cycle", parts.commands.queuedLength());
-        final NodeAgent agent = parts.agent;
+            "Commands of the embedding program that wait for the duty cycle", commands.queuedLength());
+        final NodeAgent agent = agentOrNull.get();
         if (null != agent)
         {
             metrics.counters("ukehi_messages_refused", "Messages of members that Raft has refused, by reason",
@@ -476,7 +479,7 @@ final class ServedNode implements ServedMember
             metrics.histogram("ukehi_commit_duration_seconds",
                 "Time that this leader took to commit commands", agent.commitTimes());
         }
-        final SegmentedLog log = parts.storage.log;
+        final SegmentedLog log = storage.log;
         if (null != log)
         {
             metrics.gauge("ukehi_disk_full", "1 if there is no room for the next log file", log.isFull() ? 1 : 0);
@@ -486,9 +489,9 @@ final class ServedNode implements ServedMember
                 "Pause between fsyncs under load, by ukehi.force.pause or for a throttled disk",
                 log.fsyncPauseNs() / 1e9);
         }
-        if (null != parts.aeron.security)
+        if (null != aeron.security)
         {
-            final Validity validity = parts.aeron.security.credentials().firstToEnd();
+            final Validity validity = aeron.security.credentials().firstToEnd();
             metrics.gauge("ukehi_certificate_expiry_timestamp_seconds",
                 "First end of the member's certificate, its issuers and their CA", validity.end().getEpochSecond());
             metrics.gauge("ukehi_certificate_renewal_due",

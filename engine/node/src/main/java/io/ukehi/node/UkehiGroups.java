@@ -189,7 +189,7 @@ public final class UkehiGroups implements AutoCloseable
         for (int id = 0; id < contexts.length; id++)
         {
             parts[id] = new NodeParts(contexts[id], driver, events[id]);
-            served.add(new ServedNode(contexts[id], parts[id]));
+            served.add(parts[id].served());
         }
         http = ServedNode.open(first, new ServedGroups(served), security, errors);
         atOnce(id -> nodes[id] = new UkehiNode(contexts[id], parts[id].launch()));

@@ -224,7 +224,7 @@ public final class UkehiNode implements AutoCloseable
         {
             throw new IllegalStateException("the thread that runs the node cannot wait for it: ask from another one");
         }
-        return new ServedNode(context, parts).health();
+        return parts.served().health();
     }
 
     /**
@@ -234,7 +234,7 @@ public final class UkehiNode implements AutoCloseable
      */
     public List<Metric> metrics()
     {
-        return new ServedNode(context, parts).metrics();
+        return parts.served().metrics();
     }
 
     /**
