@@ -6,8 +6,8 @@ import io.ukehi.internal.aeron.DriverSettings;
 import io.ukehi.internal.aeron.NetworkException;
 import io.ukehi.internal.aeron.driver.FileDescriptors;
 import io.ukehi.internal.aeron.encryption.DriverSecurity;
-import io.ukehi.internal.aeron.member.NodeDriver;
 import io.ukehi.internal.aeron.member.AwakeTimeout;
+import io.ukehi.internal.aeron.member.NodeDriver;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.report.ErrorLog;
 import io.ukehi.internal.transport.AeronFrontendPort;
@@ -37,13 +37,13 @@ final class NodeAeron implements PeerLink, PeerLinkListener
     private static final long LISTEN_TIMEOUT_NS = 5_000_000_000L;
     private static final long LISTEN_POLL_NS = 200_000;
 
-    private final NodeDriver driver;
+    final NodeDriver driver;
     private final DriverSettings settings;
     private final AeronPeersContext peersContext;
     private final ClientFrontendConfig frontendConfig;
     private final ErrorLog errors;
     private final FileDescriptors descriptors;
-    private final DropCounters drops;
+    final DropCounters drops;
     private final NanoClock clock;
     /** Null with security off. Set before the node listens. */
     DriverSecurity security;

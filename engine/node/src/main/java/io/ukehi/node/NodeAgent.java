@@ -18,7 +18,6 @@ import io.ukehi.internal.thread.ThreadGuard;
 import io.ukehi.internal.timing.LatencyHistogram;
 import io.ukehi.internal.transport.AeronPeers;
 import io.ukehi.internal.transport.ClientFrontend;
-import io.ukehi.internal.transport.DropCounters;
 import io.ukehi.raft.Role;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -62,20 +61,19 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
     private final String name;
     private final NodeDriver driver;
     private final NodeAeron aeron;
+    /** Whether other nodes run on this thread between two cycles. */
     private final boolean isTakingTurns;
     private final NanoClock clock;
     private final OffsetEpochNanoClock epochClock = new OffsetEpochNanoClock();
     private final NodeCounters counters;
     private final ErrorLog errors;
-    private final DropCounters drops;
-    private final LongSupplier droppedDatagrams;
+    private final LongSupplier dropCount;
     private final EmbeddedCommands commands;
     private final EmbeddedRequests requests;
     final NodeReplica member;
     private final ReplicaEvents events;
     private final NodeEvents nodeEvents;
     private final KeepAlive keepAlive;
-    private final NodeClients ownClients;
     private final EmbeddedCommands.Proposer commandProposer = this::proposeCommand;
     private final CycleTimes times = new CycleTimes();
     /** Short tasks of other threads. */
@@ -115,37 +113,39 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
     private final CompiledApart writeClients;
     private final CompiledApart report = new CompiledApart(nowNs -> report());
 
-    /**
-     * @param isTakingTurns whether other nodes run on this thread between two cycles.
-     * @param onBusy        called when the node was idle and has something to do again.
-     */
+    /** @param onBusy called when the node was idle and has something to do again. */
     NodeAgent(
-        final NodeParts parts,
+        final NodeContext context,
         final NodeReplica member,
-        final String name,
-        final boolean isTakingTurns,
+        final NodeAeron aeron,
+        final NodeCounters counters,
+        final NodeEvents nodeEvents,
+        final EmbeddedCommands commands,
+        final EmbeddedRequests requests,
+        final NodeClients ownClients,
+        final KeepAlive keepAlive,
+        final NanoClock clock,
+        final LongSupplier dropCount,
         final Runnable onBusy)
     {
         this.member = member;
-        this.name = name;
-        this.isTakingTurns = isTakingTurns;
+        this.aeron = aeron;
+        this.counters = counters;
+        this.nodeEvents = nodeEvents;
+        this.commands = commands;
+        this.requests = requests;
+        this.keepAlive = keepAlive;
+        this.clock = clock;
+        this.dropCount = dropCount;
         this.onBusy = onBusy;
+        name = context.threadName();
+        isTakingTurns = context.layout().isWaiting() || context.useAgentInvoker();
         events = member.events;
-        nodeEvents = parts.events;
-        keepAlive = parts.keepAlive;
-        ownClients = parts.clients;
         replica = member.replica;
         admin = member.admin;
-        driver = parts.driver;
+        errors = nodeEvents.errors;
+        driver = aeron.driver;
         runDriver = new CompiledApart(driver::doWork);
-        aeron = parts.aeron;
-        clock = parts.clock;
-        counters = parts.counters;
-        errors = parts.errors;
-        drops = parts.drops;
-        droppedDatagrams = parts::droppedDatagramCount;
-        commands = parts.commands;
-        requests = parts.requests;
         peers = aeron.peers();
         frontend = aeron.frontend();
         clients = new ClientService(
@@ -420,7 +420,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         counters.stage(NodeCounters.Kind.ELECTION_COUNT, raft.electionCount());
         counters.stage(NodeCounters.Kind.ERROR_COUNT, errors.count());
         counters.stage(NodeCounters.Kind.DROP_COUNT,
-            drops.total() + droppedDatagrams.getAsLong() + events.refusedCount + clients.refusedCount());
+            dropCount.getAsLong() + events.refusedCount + clients.refusedCount());
         counters.stage(NodeCounters.Kind.SESSION_COUNT, frontend.sessionCount());
         counters.stage(NodeCounters.Kind.REPEAT_COUNT, replica.gate().repeatCount());
         counters.stage(NodeCounters.Kind.REFUSED_CLIENT_COUNT, frontend.refusedCount());

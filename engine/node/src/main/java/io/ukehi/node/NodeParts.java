@@ -68,23 +68,23 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
 
     private final NodeContext context;
     private final ThreadLayout layout;
-    final NanoClock clock = SystemNanoClock.INSTANCE;
+    private final NanoClock clock = SystemNanoClock.INSTANCE;
     final NodeCounters counters = new NodeCounters();
     private final Sleeper sleeper = new Sleeper();
-    final NodeEvents events;
-    final ErrorLog errors;
-    final DropCounters drops = new DropCounters();
+    private final NodeEvents events;
+    private final ErrorLog errors;
+    private final DropCounters drops = new DropCounters();
     final EmbeddedCommands commands;
     final EmbeddedRequests requests;
     final NodeClients clients;
-    final KeepAlive keepAlive;
+    private final KeepAlive keepAlive;
     /** Whether the node keeps the process alive from its launch on, as a media driver with threads would. */
     private final boolean isHolding;
-    final NodeDriver driver;
-    final NodeAeron aeron;
-    final NodeStorage storage;
+    private final NodeDriver driver;
+    private final NodeAeron aeron;
+    private final NodeStorage storage;
     /** Null unless the settings name an archive. */
-    final NodeArchive archive;
+    private final NodeArchive archive;
     /** Volatile, for threads of the HTTP endpoint, which answer before all parts are open. */
     volatile NodeAgent agent;
     /** It holds the claim on the state machine, which must end even if no agent is made. */
@@ -189,10 +189,11 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
                 events.info("finds no data in " + Path.of(context.dataDirectoryName()).toAbsolutePath() +
                     ", and starts with an empty state");
             }
-            helpers = new HelperThreads(this, sleeper);
-            member = new NodeReplica(context, this);
-            agent = new NodeAgent(this, member, context.threadName(),
-                layout.isWaiting() || context.useAgentInvoker(), helpers::rouse);
+            helpers = new HelperThreads(storage, events, sleeper);
+            member = new NodeReplica(context, storage, archive, aeron, events, clock, owner ->
+                new ReplicaEvents(context.memberId(), owner, aeron, counters, events, commands, requests, clock));
+            agent = new NodeAgent(context, member, aeron, counters, events, commands, requests, clients, keepAlive,
+                clock, this::dropCount, helpers::rouse);
             aeron.awaitListening();
             if (isHolding)
             {
@@ -259,7 +260,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
     {
         final String name = "member " + context.memberId();
         hangs = new HangWatch(name, agent, storage.log.lastIndex(), this::stackOfCycle, clock, errors::deliver);
-        helpers.start(agent.roleName(), hangs, new CommandWatch(
+        helpers.start(agent, this::onRunnerError, this::newVitalThread, hangs, new CommandWatch(
             name, agent, () -> CycleStack.of(runner()), () -> counters.get(NodeCounters.Kind.TERM),
             () -> agent.member.configuration().isVoter(context.memberId()),
             context.electionTimeoutMinNs(), clock, errors, events::warn));
@@ -323,7 +324,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
     }
 
     /** As the next method. After an {@link Error}, Agrona's runner ends without closing its agent. */
-    NodeThread newVitalThread(final String name, final AgentRunner runner)
+    private NodeThread newVitalThread(final String name, final AgentRunner runner)
     {
         return newVitalThread(name, runner, runner.agent()::onClose);
     }
@@ -353,7 +354,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
      * An {@link Error} also ends the runner's thread, which reports it. The agent reports why it ends, and Agrona
      * before 2.6 cannot mark that in the exception.
      */
-    void onRunnerError(final Throwable error)
+    private void onRunnerError(final Throwable error)
     {
         if (!(error instanceof Error || error instanceof AgentTerminationException))
         {
@@ -386,10 +387,10 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
         return counts;
     }
 
-    /** Datagrams that security has dropped. Any thread. */
-    long droppedDatagramCount()
+    /** Invalid messages dropped, for all reasons. Any thread. */
+    private long dropCount()
     {
-        return null == security ? 0 : security.dropCount();
+        return drops.total() + (null == security ? 0 : security.dropCount());
     }
 
     @Override

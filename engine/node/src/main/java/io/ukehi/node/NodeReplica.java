@@ -13,7 +13,9 @@ import io.ukehi.internal.timing.Stage;
 import io.ukehi.internal.transport.PeerAdapter;
 import io.ukehi.internal.transport.PeerPublisher;
 import java.util.List;
+import java.util.function.Function;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.NanoClock;
 
 /**
  * A node's replica on its recovered log, with the parts that pass messages, events and operators' requests to and from
@@ -33,32 +35,37 @@ final class NodeReplica
     private volatile Configuration configuration;
 
     /** Opens the links to peers and clients too, because the configuration in the log decides who the peers are. */
-    NodeReplica(final NodeContext context, final NodeParts parts)
+    NodeReplica(
+        final NodeContext context,
+        final NodeStorage storage,
+        final NodeArchive archive,
+        final NodeAeron aeron,
+        final NodeEvents nodeEvents,
+        final NanoClock clock,
+        final Function<NodeReplica, ReplicaEvents> newEvents)
     {
-        final NodeStorage storage = parts.storage;
-        final NodeAeron aeron = parts.aeron;
         final int memberId = context.memberId();
         // The logs have a quarter of the descriptors. Clients and TCP ports may need the rest.
         storage.log.warnBeyond(MachineLimits.descriptors() / 4 / context.groups());
-        events = new ReplicaEvents(parts, memberId, this);
+        events = newEvents.apply(this);
         final MemberDirectory directory = storage.start.directory();
         final RaftConfig config = storage.raftConfig();
         replica = new Replica(
             config, storage.log, directory.hardState(), directory.doubt(),
             storage.start.snapshots(), context.parts.snapshotPolicy(),
             new PeerPublisher(storage.peerClusterId(), context.groupId(), memberId, aeron),
-            context.stateMachine(), context.parts.replicaLimits().with(context.parts.checkPolicy(parts.clock)), events)
-            .timedBy(parts.clock, CycleBudget.quantumNs(config.heartbeatIntervalNs, context.groups()))
+            context.stateMachine(), context.parts.replicaLimits().with(context.parts.checkPolicy(clock)), events)
+            .timedBy(clock, CycleBudget.quantumNs(config.heartbeatIntervalNs, context.groups()))
             .forDecider(context.dataDirectoryName(), !context.settings.isSet(NodeContext.SNAPSHOT_ENTRIES));
         replica.room().plan(context.budget().room);
-        if (null != parts.archive)
+        if (null != archive)
         {
-            parts.archive.feedFrom(replica, storage.start, config);
+            archive.feedFrom(replica, storage.start, config);
         }
         final Raft raft = replica.raft();
         final ClusterReporter reporter = new ClusterReporter(
             memberId, context.bootstrapTimeoutNs(), raft::clusterIdentity,
-            text -> parts.errors.onError(new ClusterException(text)));
+            text -> nodeEvents.errors.onError(new ClusterException(text)));
         replica.cluster(directory.cluster(), reporter);
         if (0 == raft.configurationIndex())
         {
@@ -68,19 +75,18 @@ final class NodeReplica
         {
             reporter.onLoneSettings(raft.configuration());
         }
-        adapter = new PeerAdapter(storage.peerClusterId(), context.groupId(), memberId, new int[0], raft, parts.drops)
+        adapter = new PeerAdapter(storage.peerClusterId(), context.groupId(), memberId, new int[0], raft, aeron.drops)
             .introductions((fromId, introduction) -> aeron.peers().onIntroduction(
                 fromId, introduction, raft.onIntroduction(fromId, introduction)));
-        Stage.start(parts.clock);
+        Stage.start(clock);
         probe = Stage.isOn() ? new StageProbe(memberId, replica) : null;
         aeron.listen(adapter, this::onPeerMessage, raft::introduce);
-        links = new MemberLinks(aeron, parts.errors, storage.overrides(raft), storage::forgetAddresses);
+        links = new MemberLinks(aeron, nodeEvents.errors, storage.overrides(raft), storage::forgetAddresses);
         links.onConfiguration(raft.configuration(), raft.configurationIndex());
         admin = new NodeAdmin(
-            memberId, replica, links, CHANGE_TIMEOUT_FACTOR * context.electionTimeoutMaxNs(), parts.events,
-            parts.clock);
+            memberId, replica, links, CHANGE_TIMEOUT_FACTOR * context.electionTimeoutMaxNs(), nodeEvents, clock);
         configuration = raft.configuration();
-        parts.events.onConfiguration(configuration);
+        nodeEvents.onConfiguration(configuration);
         // Last, because only a node that has got this replica releases the claim.
         claimMachine();
     }
