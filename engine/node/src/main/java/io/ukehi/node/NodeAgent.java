@@ -6,13 +6,13 @@ import io.ukehi.internal.aeron.member.NodeDriver;
 import io.ukehi.internal.bounded.OfferLimit;
 import io.ukehi.internal.checks.Checks;
 import io.ukehi.internal.consensus.Raft;
-import io.ukehi.internal.consensus.VoterCount;
 import io.ukehi.internal.raft.RaftListener;
 import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.report.ErrorLog;
 import io.ukehi.internal.service.ClientService;
+import io.ukehi.internal.service.StatusField;
 import io.ukehi.internal.thread.CompiledApart;
 import io.ukehi.internal.thread.ThreadGuard;
 import io.ukehi.internal.timing.LatencyHistogram;
@@ -43,6 +43,8 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
     private static final int PEER_FRAGMENT_LIMIT = 256;
     private static final int COMMAND_LIMIT = 256;
     private static final long CLOCK_TOLERANCE_MS = 2;
+    private static final NodeCounters.Kind[] STATUS_COUNTERS = Stream.of(StatusField.values())
+        .map(field -> NodeCounters.Kind.valueOf(field.name())).toArray(NodeCounters.Kind[]::new);
 
     private static final long RECOVERY_CYCLE_NS = 5_000_000L;
     private static final long MIN_SLEEP_NS = 1_000_000L;
@@ -76,6 +78,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
     private final KeepAlive keepAlive;
     private final EmbeddedCommands.Proposer commandProposer = this::proposeCommand;
     private final CycleTimes times = new CycleTimes();
+    private final long[] statusValues = new long[STATUS_COUNTERS.length];
     /** Short tasks of other threads. */
     private final ManyToOneConcurrentLinkedQueue<Consumer<Replica>> tasks = new ManyToOneConcurrentLinkedQueue<>();
     private final Replica replica;
@@ -404,20 +407,13 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
     private void updateCounters()
     {
         final Raft raft = replica.raft();
-        final RaftLog log = replica.log();
-        counters.stage(NodeCounters.Kind.FIRST_INDEX, log.firstIndex());
-        counters.stage(NodeCounters.Kind.LAST_INDEX, log.lastIndex());
-        counters.stage(NodeCounters.Kind.DURABLE_INDEX, log.durableIndex());
-        counters.stage(NodeCounters.Kind.COMMIT_INDEX, raft.commitIndex());
-        counters.stage(NodeCounters.Kind.APPLIED_INDEX, replica.appliedIndex());
-        counters.stage(NodeCounters.Kind.SNAPSHOT_INDEX, replica.snapshotIndex());
+        StatusField.read(replica, statusValues);
+        for (int i = 0; i < statusValues.length; i++)
+        {
+            counters.stage(STATUS_COUNTERS[i], statusValues[i]);
+        }
         counters.stage(NodeCounters.Kind.SNAPSHOT_SENT_BYTES, raft.snapshots().bytesSent());
-        counters.stage(NodeCounters.Kind.SNAPSHOT_RECEIVED_PERCENT, replica.snapshotReceivedPercent());
-        counters.stage(NodeCounters.Kind.SNAPSHOT_SENT_PERCENT, raft.snapshots().sentPercent());
-        counters.stage(NodeCounters.Kind.SNAPSHOT_TAKEN_BYTES, replica.snapshotTakenBytes());
-        counters.stage(NodeCounters.Kind.SNAPSHOT_LOADED_PERCENT, replica.snapshotLoadedPercent());
         counters.stage(NodeCounters.Kind.REPLAY_TO_INDEX, replica.replayToIndex());
-        counters.stage(NodeCounters.Kind.ELECTION_COUNT, raft.electionCount());
         counters.stage(NodeCounters.Kind.ERROR_COUNT, errors.count());
         counters.stage(NodeCounters.Kind.DROP_COUNT,
             dropCount.getAsLong() + events.refusedCount + clients.refusedCount());
@@ -427,8 +423,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         counters.stage(NodeCounters.Kind.SILENT_CLIENT_COUNT, frontend.timeoutCount());
         counters.stage(NodeCounters.Kind.SLOW_CLIENT_COUNT, frontend.slowCount());
         counters.stage(NodeCounters.Kind.HALF_OPEN_CLIENT_COUNT, frontend.halfOpenCount());
-        counters.stage(NodeCounters.Kind.DOUBTFUL_TO, ClientService.doubtOf(replica));
-        counters.stage(NodeCounters.Kind.DAMAGED_INDEX, log.damagedIndex());
+        counters.stage(NodeCounters.Kind.DAMAGED_INDEX, replica.log().damagedIndex());
         counters.stage(NodeCounters.Kind.REPAIR_COUNT, events.repairCount);
         counters.stage(NodeCounters.Kind.LEADER_COMMIT_INDEX, raft.leaderCommitIndex());
         counters.stage(NodeCounters.Kind.PENDING_COUNT, replica.pendingCount());
@@ -438,8 +433,6 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         {
             clockOffsetMs = offsetMs;
         }
-        counters.stage(NodeCounters.Kind.STATE_SIZE, replica.stateSize());
-        counters.stage(NodeCounters.Kind.STATE_LIMIT, replica.stateLimit());
         counters.stage(NodeCounters.Kind.LEARNER_DELAY_MS, admin.learnerDelayMs());
         counters.stage(NodeCounters.Kind.TIMER_COUNT, replica.timerCount());
         counters.stage(NodeCounters.Kind.TIMER_LIMIT, replica.timerLimit());
@@ -453,34 +446,13 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         counters.stage(NodeCounters.Kind.SENDER_COUNT, replica.sessions().senders().count());
         counters.stage(NodeCounters.Kind.SENDER_IDLE_SECONDS,
             TimeUnit.NANOSECONDS.toSeconds(replica.sessions().senders().longestIdleNs(replica.appliedClusterTimeNs())));
-        counters.stage(NodeCounters.Kind.LAG_ENTRIES, replica.catchUp().entries());
-        counters.stage(NodeCounters.Kind.CATCH_UP_SECONDS, replica.catchUp().seconds());
-        counters.stage(NodeCounters.Kind.REPLACED, raft.isReplacedForGood() ? 1 : 0);
-        counters.stage(NodeCounters.Kind.AWAITING_VOTERS, raft.isHeldByVoters() ? 1 : 0);
-        stage(raft.voterCount());
-        stage(replica.checks());
+        final Checks checks = replica.checks();
+        verifiedIndex.lazySet(checks.verifiedIndex());
+        counters.stage(NodeCounters.Kind.REPLY_DIFFERENCE_COUNT, checks.replyDifferenceCount());
+        counters.stage(NodeCounters.Kind.FAILED_COUNT, checks.failureCount());
         events.showVersions();
         events.showSnapshotPolicy();
         counters.showStaged();
-    }
-
-    private void stage(final VoterCount voters)
-    {
-        counters.stage(NodeCounters.Kind.VOTER_COUNT, voters.voters());
-        counters.stage(NodeCounters.Kind.UP_TO_DATE_VOTERS, voters.upToDate());
-        counters.stage(NodeCounters.Kind.SPARE_VOTERS, voters.spare());
-        counters.stage(NodeCounters.Kind.CUT_OFF_ID, voters.cutOffId());
-    }
-
-    private void stage(final Checks checks)
-    {
-        counters.stage(NodeCounters.Kind.CHECKED_INDEX, checks.comparedIndex());
-        verifiedIndex.lazySet(checks.verifiedIndex());
-        counters.stage(NodeCounters.Kind.DIFFERENT_INDEX, checks.differentIndex());
-        counters.stage(NodeCounters.Kind.UNDECIDED_INDEX, checks.undecidedIndex());
-        counters.stage(NodeCounters.Kind.STATE_DIFFERENCE_COUNT, checks.stateDifferenceCount());
-        counters.stage(NodeCounters.Kind.REPLY_DIFFERENCE_COUNT, checks.replyDifferenceCount());
-        counters.stage(NodeCounters.Kind.FAILED_COUNT, checks.failureCount());
     }
 
     /** Any thread: the duty cycle soon runs something short. It may never run if the node stops. */

@@ -83,7 +83,6 @@ record ServedNode(
         long stateDigest;
         /** Random number of the cluster, 0 if none has begun. */
         long clusterIdentity;
-        boolean isHeldByVoters;
         /** Null unless the member is too small for its cluster. */
         String lack;
 
@@ -109,7 +108,6 @@ record ServedNode(
             final Raft raft = replica.raft();
             stateDigest = hasDigest ? replica.stateDigest() : 0;
             clusterIdentity = raft.clusterIdentity();
-            isHeldByVoters = raft.isHeldByVoters();
             lack = replica.room().lack();
             for (int i = 0; i < memberIds.length; i++)
             {
@@ -251,7 +249,8 @@ record ServedNode(
             return null != ofChecks ? ofChecks : "the member has not caught up with the leader";
         }
         // A rolling restart stops the next member now, so this one must count for a majority.
-        return report.isHeldByVoters ? "the member waits for the other voters to confirm its data directory" : null;
+        return 0 != report.get(NodeCounters.Kind.AWAITING_VOTERS) ?
+            "the member waits for the other voters to confirm its data directory" : null;
     }
 
     private String problemOfChecks()
