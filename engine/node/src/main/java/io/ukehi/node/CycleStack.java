@@ -35,13 +35,13 @@ record CycleStack(List<StackTraceElement> frames, boolean isRunnable)
         stack.place();
     }
 
-    /** @param thread that runs the cycle; null if there is none. */
-    static CycleStack of(final Thread thread)
+    /** The frames within the agent's class. The thread is the one that runs the cycle, or null if there is none. */
+    static CycleStack of(final Thread thread, final Class<?> agent)
     {
         final List<StackTraceElement> all = null == thread ? List.of() : List.of(thread.getStackTrace());
         // The frames of a program that invokes the node are no part of the cycle.
         int end = all.size();
-        while (end > 0 && !NodeAgent.class.getName().equals(all.get(end - 1).getClassName()))
+        while (end > 0 && !agent.getName().equals(all.get(end - 1).getClassName()))
         {
             end--;
         }

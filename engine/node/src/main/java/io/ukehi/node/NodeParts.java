@@ -261,7 +261,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
         final String name = "member " + context.memberId();
         hangs = new HangWatch(name, agent, storage.log.lastIndex(), this::stackOfCycle, clock, errors::deliver);
         helpers.start(agent, this::onRunnerError, this::newVitalThread, hangs, new CommandWatch(
-            name, agent, () -> CycleStack.of(runner()), () -> counters.get(NodeCounters.Kind.TERM),
+            name, agent, () -> CycleStack.of(runner(), NodeAgent.class), () -> counters.get(NodeCounters.Kind.TERM),
             () -> agent.member.configuration().isVoter(context.memberId()),
             context.electionTimeoutMinNs(), clock, errors, events::warn));
         if (null != archive)
@@ -515,7 +515,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
     private CycleStack stackOfCycle()
     {
         final Thread runner = runner();
-        return null == runner || agent.hasEnded() ? null : CycleStack.of(runner);
+        return null == runner || agent.hasEnded() ? null : CycleStack.of(runner, NodeAgent.class);
     }
 
     /** The thread that runs the duty cycle; null if there is none. */
