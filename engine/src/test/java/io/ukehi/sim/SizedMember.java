@@ -140,10 +140,11 @@ final class SizedMember extends SteppedMember
     @Override
     void beforeStart()
     {
-        final long length = Room.snapshotLengthFor((world.areDisksShared ? 100 : 1) * diskLength, SEGMENT);
+        final long fileSystem = (world.areDisksShared ? 100 : 1) * diskLength;
+        final long length = Room.snapshotLengthFor(fileSystem, SEGMENT);
         replica.room().plan(new MemberRoom.Plan(
             new Room(stateMemory, 1, REPLY_MEMORY, defaultKeys).within(length, defaultKeys == keyMemory),
-            new Room(stateMemory, 1, REPLY_MEMORY, keyMemory), length, 1, new AtomicLong()));
+            new Room(stateMemory, 1, REPLY_MEMORY, keyMemory), fileSystem, length, 1, new AtomicLong()));
     }
 
     @Override

@@ -157,14 +157,15 @@ final class NodeBudget
         subscriberPoolLength = poolLength(rest, RECORD_OVERHEAD + longestMessage());
 
         final long state = context.stateMachine().stateCapacity();
-        final long wholeLength = Room.snapshotLengthFor(machine.disk / context.groups(), context.segmentLength());
+        final long diskLength = machine.disk / context.groups();
+        final long wholeLength = Room.snapshotLengthFor(diskLength, context.segmentLength());
         final long snapshotLength = wholeLength - Math.min(context.pushRetention(), wholeLength / 8);
         // The clients' streams seldom take their share, so keys that exist may have most of it.
         final long furtherKeys = isKeysLimitSet ? 0 : Keys.limitFor(Math.max(0, spare) / 4 * 3) / context.groups();
         final long mostTimers = 0 != context.timerLimit() ? timerLimit : Math.min(MAX_TIMER_LIMIT, timerLimit * 3L / 2);
         final Room inMemory = new Room(state, timerLimit, keptRepliesLength, keysInMemory);
         room = new MemberRoom.Plan(inMemory.within(snapshotLength, isKeysLimitSet),
-            new Room(state, mostTimers, keptRepliesLength, leastKeysLimit + furtherKeys), snapshotLength,
+            new Room(state, mostTimers, keptRepliesLength, leastKeysLimit + furtherKeys), diskLength, snapshotLength,
             context.groups(), context.reservedDisk);
         keysLimit = room.planned().keys();
         isLimitedByDisk = !inMemory.equals(room.planned());

@@ -30,11 +30,12 @@ public final class MemberRoom implements LimitUse
      *
      * @param planned        fits memory and disk with all amounts at once.
      * @param most           the greatest amounts that the memory and the settings allow.
+     * @param diskLength     this group's share of the file system.
      * @param snapshotLength the longest snapshot that the disk allows.
      * @param groups         that share the disk.
      * @param reserved       the bytes that all of these keep free for their next snapshots.
      */
-    public record Plan(Room planned, Room most, long snapshotLength, int groups, AtomicLong reserved)
+    public record Plan(Room planned, Room most, long diskLength, long snapshotLength, int groups, AtomicLong reserved)
     {
     }
 
@@ -77,7 +78,7 @@ public final class MemberRoom implements LimitUse
         keysByPlan = plan.planned.keys();
         longestSnapshot = plan.snapshotLength;
         snapshots.reserve.ofAllGroups = plan.reserved;
-        snapshots.retention.plannedSpace = Room.spaceFor(plan.snapshotLength);
+        snapshots.retention.plannedSpace = plan.diskLength;
         SharedLimit.ALL.forEach(limit -> limit.setCapacity(config, plan.planned.of(limit)));
     }
 

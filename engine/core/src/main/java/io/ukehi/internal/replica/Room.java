@@ -23,12 +23,6 @@ public record Room(long state, long timers, long replies, long keys)
         return Math.max(diskLength - logLength, diskLength / 8) / 16 * 7;
     }
 
-    /** The part of a disk that {@link #snapshotLengthFor} gives to snapshots of this length. */
-    static long spaceFor(final long snapshotLength)
-    {
-        return snapshotLength / 7 * 16;
-    }
-
     long of(final SharedLimit limit)
     {
         return limit.choose(state, timers, replies, keys);
