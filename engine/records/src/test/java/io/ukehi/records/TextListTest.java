@@ -3,6 +3,7 @@ package io.ukehi.records;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import java.util.List;
 import java.util.function.Consumer;
@@ -53,9 +54,9 @@ class TextListTest
         final List<Consumer<List<String>>> changes = List.of(
             list -> list.remove("b"), list -> list.addAll(List.of()), list -> list.addAll(0, List.of()),
             list -> list.removeAll(List.of()), list -> list.retainAll(list), list -> list.removeIf(String::isEmpty),
-            list -> list.sort(null), list -> list.replaceAll(String::strip), list -> list.subList(0, 0).clear(),
-            List::clear, List::removeFirst);
-        for (final List<String> list : List.of(decoded("\u00e9"), decoded("a")))
+            list -> list.sort((left, right) -> fail()), list -> list.replaceAll(text -> fail()),
+            list -> list.subList(0, 0).clear(), List::clear, List::removeFirst);
+        for (final List<String> list : List.of(decoded("\u00e9", "c"), decoded("a", "c")))
         {
             changes.forEach(change -> assertThrows(UnsupportedOperationException.class, () -> change.accept(list)));
         }

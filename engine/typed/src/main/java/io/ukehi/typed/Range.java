@@ -64,7 +64,8 @@ public final class Range<K, V> implements Iterable<Row<K, V>>
     }
 
     /**
-     * Returns the rows of this range whose key is a record that begins with the given components.
+     * Returns the rows of this range whose key is a record that begins with the given components. In place of a
+     * nested record, you may give its own first components.
      *
      * @throws Refused if {@link KeyCodec#prefix} does not accept the components.
      */

@@ -5,10 +5,12 @@ import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.RandomAccess;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * A decoded list of one or more short ASCII strings, which keeps its bytes. A command often changes one number of a
@@ -122,6 +124,18 @@ final class TextList extends AbstractList<String> implements RandomAccess, Seria
 
     @Override
     public boolean removeIf(final Predicate<? super String> filter)
+    {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void replaceAll(final UnaryOperator<String> change)
+    {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void sort(final Comparator<? super String> order)
     {
         throw new UnsupportedOperationException();
     }
