@@ -151,7 +151,7 @@ class ArchitectureTest
             "'agrona picocli'",
         "internal.cli.kv,       'client codecs.client kv once push raft statemachine tap internal.cli.common " +
             "internal.security internal.http internal.events', 'agrona picocli json'",
-        "internal.cli.offline,  'fencing kv log replay statemachine internal', 'agrona picocli'",
+        "internal.cli.offline,  'fencing kv log replay statemachine internal', 'agrona picocli json'",
         "internal.cli.load,     'client codecs.client kv raft statemachine tap internal', 'agrona histogram json " +
             "management picocli'",
         "internal.cli.trial,    'check client codecs.client kv log raft statemachine tap internal', 'agrona histogram'",

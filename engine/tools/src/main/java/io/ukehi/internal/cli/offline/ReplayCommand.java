@@ -217,8 +217,9 @@ public final class ReplayCommand implements Callable<Integer>
         if (null != key && 0 == lineCount)
         {
             System.err.println("ukehi: nothing matches --key " + key + (null == firstKey ? "" :
-                ". Give one component, or a whole key as this command prints it, within the shell's single quotes. " +
-                "The first key is " + Json.of(StepText.plain(firstKey))));
+                ". Give one component, or a whole key as this command prints it, within the shell's single quotes " +
+                "and with \\u0027 for an apostrophe. The first key is " +
+                Json.of(StepText.plain(firstKey)).replace("'", "\\u0027")));
         }
         System.err.println("replayed up to entry " + index + ", state digest " + Output.hex(replay.stateDigest()) +
             (0 == replay.checkedIndex() ? ". No check was compared" +
