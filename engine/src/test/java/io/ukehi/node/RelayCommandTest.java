@@ -20,9 +20,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.List;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** {@code ukehi relay} as a process. */
@@ -64,6 +66,35 @@ class RelayCommandTest
                 exchange(external, 2, "1 APPLIED hello", "resumed 1");
                 assertEquals(3, first.awaitExit(60), first.output());
                 assertTrue(first.output().contains("has taken it") && node.isLeader(), first.output());
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"read, has the role read now", "none, has no role now"})
+    void shouldSayThatItsRoleIsLoweredAndReconnectWhenRaised(final String role, final String complaint) throws Exception
+    {
+        Tool.run(0, "certificates", directory.resolve("pki").toString(), "one:member", "shop:write");
+        final LocalMembers local = new LocalMembers(1);
+        final Path own = directory.resolve("own");
+        final Path roles = directory.resolve("pki/one/roles");
+        try (UkehiNode node = LocalMembers.lead(local.context(1, directory.resolve("data"))
+            .securityDirectoryName(roles.getParent().toString()).stateMachine(new EchoStateMachine(false))
+            .sessionTimeout(Duration.ofMinutes(2)));
+            Child relay = relay(local.endpoints(), own, "--timeout", "3"))
+        {
+            relay.awaitOutput("reads stream");
+            try (Aeron aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(own.toString())))
+            {
+                final RelayProgram program = new RelayProgram(aeron).resume(0);
+                program.expect("resumed 0");
+                Files.writeString(roles, "shop " + role);
+                assertTimeoutPreemptively(Duration.ofSeconds(30), () -> relay.awaitOutput(complaint));
+                assertTrue(relay.output().contains(complaint) && node.isLeader(), relay.output());
+
+                RelayFixture.awaitHeartbeat(program, false);
+                Files.writeString(roles, "shop write");
+                RelayFixture.awaitHeartbeat(program, true);
             }
         }
     }

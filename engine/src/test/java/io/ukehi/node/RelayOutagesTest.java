@@ -83,6 +83,17 @@ class RelayOutagesTest extends RelayFixture
     }
 
     @Test
+    void shouldLogWhyItWaitsAndWhenTheClusterIsBack()
+    {
+        attachAndSend();
+        relay.log.clear();
+        cluster.stop(1);
+        await(() -> relay.log.stream().anyMatch(line -> line.startsWith("waits for the cluster: no ")));
+        cluster.start(1);
+        await(() -> relay.log.contains("has reached the cluster again"));
+    }
+
+    @Test
     void shouldRememberTheMembersForTheNextProgram() throws IOException
     {
         useCluster(3);

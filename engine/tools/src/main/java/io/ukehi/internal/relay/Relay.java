@@ -169,6 +169,7 @@ public final class Relay implements AutoCloseable
     /** Returns when this client can serve no further program. */
     private void serve(final UkehiClient client, final ClientContext context)
     {
+        final OutageLog outages = new OutageLog(latest, context.messageTimeoutNs(), settings.log());
         Program program = null;
         Attachment attachment = null;
         while (true)
@@ -185,6 +186,7 @@ public final class Relay implements AutoCloseable
             }
             final boolean hasCluster = UkehiClient.State.CONNECTED == client.state();
             final long nowNs = System.nanoTime();
+            outages.onCycle(hasCluster, nowNs);
             // Without the cluster, this client would not know of a successor, from which a new one would take the name.
             if (program != programs.chosen() && hasCluster)
             {

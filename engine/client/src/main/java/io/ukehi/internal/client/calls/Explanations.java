@@ -127,14 +127,20 @@ public final class Explanations
             "client's new session before its first command, which was not applied: try again when it takes clients");
     }
 
-    RuntimeException unknown(final long correlationId, final long waitedNs)
+    /** Why the members no longer take this client's commands; null if they do. */
+    String lostRights()
     {
         final String refusal = core.refusalOfMembers();
-        if (null != refusal || core.isReadOnly())
+        return null != refusal ? REFUSED + refusal : !core.isReadOnly() ? null :
+            "this client has the role read now, while commands need the role write: " + RAISE + report.keyProblems();
+    }
+
+    RuntimeException unknown(final long correlationId, final long waitedNs)
+    {
+        final String lostRights = lostRights();
+        if (null != lostRights)
         {
-            return exceptions.unknown(correlationId, "no reply came, and " + (null != refusal ?
-                REFUSED + refusal : "this client has the role read now, while commands need the role write: " +
-                RAISE + report.keyProblems()));
+            return exceptions.unknown(correlationId, "no reply came, and " + lostRights);
         }
         if (session.isNameLost())
         {

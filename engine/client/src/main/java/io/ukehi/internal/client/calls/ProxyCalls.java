@@ -47,6 +47,20 @@ public final class ProxyCalls
         return core.session().isShutOut();
     }
 
+    /** Whether the members refuse commands. After a pause between calls, it may say no for a second while it asks. */
+    public boolean isReadOnly()
+    {
+        return core.isReadOnly();
+    }
+
+    /** What a call would be told that has waited so long for a leader and a session. */
+    public String whyNotConnected(final long waitedNs)
+    {
+        final String lostRights = explanations.lostRights();
+        return null != lostRights ? lostRights :
+            core.isSplit() ? core.describeSplit() : explanations.notConnected(waitedNs).getMessage();
+    }
+
     /** Unlike the API, it returns subscriptions that can be paused. */
     public PushSubscriptions pushes()
     {
