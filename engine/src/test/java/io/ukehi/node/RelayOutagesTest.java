@@ -2,6 +2,7 @@ package io.ukehi.node;
 
 import static io.ukehi.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.CncFileDescriptor;
@@ -13,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -129,6 +131,16 @@ class RelayOutagesTest extends RelayFixture
         }
         open.addFirst(TestDrivers.launch(external));
         assertServesAgain(external);
+    }
+
+    @Test
+    void shouldPointToTheSharedMemoryWhenAnAccessFaults()
+    {
+        final RelayProgram program = attachAndSend();
+        relay.error = new InternalError("a fault occurred in an unsafe memory access operation");
+        program.expect("RELAY_STOPS 0");
+        final String said = assertThrows(CompletionException.class, relay.end::join).getMessage();
+        assertTrue(said.contains("shared memory") && said.contains(driverName), said);
     }
 
     private void assertServesAgain(final String directory)

@@ -71,7 +71,14 @@ public final class Relay implements AutoCloseable
         this.isStopAsked = isStopAsked;
         guard = new ThreadGuard(
             error -> settings.log().accept("cannot tell the programs that the relay ends: " + error));
-        driver = new RelayDriver(settings);
+        try
+        {
+            driver = new RelayDriver(settings);
+        }
+        catch (final InternalError fault)
+        {
+            throw explain(fault);
+        }
         programs = driver.programs;
     }
 
@@ -80,7 +87,7 @@ public final class Relay implements AutoCloseable
      *
      * @throws SenderException      if another process has taken the name, or the cluster refuses it.
      * @throws UkehiClientException if the settings are wrong, or the members refuse the relay.
-     * @throws NetworkException     if there was no media driver for a minute.
+     * @throws NetworkException     if there was no media driver for a minute, or the shared memory is full.
      */
     public void run()
     {
@@ -99,8 +106,19 @@ public final class Relay implements AutoCloseable
         {
             failure = thrown;
             guard.finish(null, noMark, lastSteps);
+            if (thrown instanceof InternalError fault)
+            {
+                throw explain(fault);
+            }
             throw thrown;
         }
+    }
+
+    /** The JVM reports an access to full shared memory with this error, and names neither file nor cause. */
+    private NetworkException explain(final InternalError fault)
+    {
+        return new NetworkException("the shared memory may be full. Check that there is room for " +
+            settings.directoryName() + " and in /dev/shm, and start the relay again: " + fault, fault);
     }
 
     private void tellFailure()
