@@ -28,7 +28,7 @@ import java.util.Set;
  *   <li>after the mistakes, a cluster has a leader if most of its members have lost nothing.</li>
  * </ul>
  */
-final class MixUps
+final class MixUps implements Simulation
 {
     /** What people do in one world. */
     static final int ACTS = 20;
@@ -66,6 +66,7 @@ final class MixUps
     private long timeNs = SimSettings.MS;
     private long order;
     private long value;
+    private long digest;
     private boolean isStruck;
     /** The copy that the latest act has restored, until it is in doubt; otherwise null. */
     private Copy unnoticed;
@@ -106,7 +107,8 @@ final class MixUps
      *
      * @throws Violation if a rule is broken.
      */
-    void run()
+    @Override
+    public void run()
     {
         try
         {
@@ -267,6 +269,7 @@ final class MixUps
 
     void send(final int from, final int to, final byte[] bytes)
     {
+        digest = SimRandom.mix(digest ^ timeNs) + (bytes.length * 31L + from) * 31 + to;
         messages.add(new Message(timeNs + random.nextLong(5 * SimSettings.MS), order++, from, to, bytes));
     }
 
@@ -484,8 +487,8 @@ final class MixUps
         return timeNs;
     }
 
-    /** What a person wants to see of a world that went wrong. */
-    String describe()
+    @Override
+    public String describe()
     {
         final StringBuilder text = new StringBuilder("at ").append(timeNs / SimSettings.MS).append(" ms");
         machines.forEach(machine -> text.append("\n  ").append(machine));
@@ -496,5 +499,11 @@ final class MixUps
     static void simulate(final long seed)
     {
         new MixUps(seed).run();
+    }
+
+    @Override
+    public long digest()
+    {
+        return digest;
     }
 }

@@ -47,7 +47,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  * {@link SessionGate}, and the copy skips terms as after a restore or a recovery of the quorum. Time passes only
  * between requests, so a model knows exactly which keys the member must have.
  */
-final class Restores implements ReplicaListener, ClientPresence
+final class Restores implements Simulation, ReplicaListener, ClientPresence
 {
     /** @param owner null for a client without a certificate. */
     private record Kept(String owner, int key, long timeNs, Verdict verdict, long index)
@@ -82,6 +82,7 @@ final class Restores implements ReplicaListener, ClientPresence
     private List<Kept> table = new ArrayList<>();
     private long forgottenNs;
     private long lostNs;
+    private long digest;
     private long nowNs = SimClock.EPOCH_NS;
     private SimDisk disk = new SimDisk();
     private SegmentedLog log;
@@ -96,8 +97,8 @@ final class Restores implements ReplicaListener, ClientPresence
         isTimed = 0 == seed % 2;
     }
 
-    /** @throws Violation if a rule is broken. */
-    void run()
+    @Override
+    public void run()
     {
         try
         {
@@ -136,6 +137,7 @@ final class Restores implements ReplicaListener, ClientPresence
             default -> request(random.nextInt(OWNERS.length), anyKey(), choice % 2 == 0);
         }
         runUntil(() -> true);
+        digest = SimRandom.mix(digest ^ nowNs) + log.lastIndex() * 31 + log.lastTerm();
         while (!table.isEmpty() && nowNs - table.getFirst().timeNs > retentionNs)
         {
             forgottenNs = table.removeFirst().timeNs;
@@ -355,10 +357,16 @@ final class Restores implements ReplicaListener, ClientPresence
         story.append("\n  ").append((nowNs - SimClock.EPOCH_NS) / SECOND_NS).append(" s: ").append(what);
     }
 
-    /** All that has happened, for a failure. */
-    String describe()
+    @Override
+    public String describe()
     {
         return "request keys with a retention of " + retentionNs / SimSettings.MS + " ms" + story;
+    }
+
+    @Override
+    public long digest()
+    {
+        return digest;
     }
 
     @Override

@@ -59,7 +59,7 @@ class SameTraceTest
         final List<Path> homes = otherJdks();
         assumeTrue(!homes.isEmpty(), "only one version of Java of at least " + LEAST_VERSION + " was found");
         final List<String> here = LongStream.range(BASE, BASE + SEEDS_ELSEWHERE)
-            .mapToObj(seed -> TraceDigest.of(seed, EVENTS)).toList();
+            .mapToObj(seed -> TraceDigest.ofAll(seed, EVENTS)).flatMap(List::stream).toList();
         for (final Path home : homes)
         {
             System.out.println("Java " + versionOf(home) + " against " + Runtime.version().feature() + ": " + home);
@@ -75,7 +75,7 @@ class SameTraceTest
         try (Child child = new Child(simulator))
         {
             child.awaitExit(TimeUnit.MINUTES.toSeconds(TIMEOUT_MINUTES));
-            return child.output().lines().filter(line -> line.startsWith("seed ")).toList();
+            return child.output().lines().filter(line -> line.contains(", SHA-256 ")).toList();
         }
     }
 

@@ -64,7 +64,7 @@ public final class Simulate
         {
             for (long i = 0; i < seeds; i++)
             {
-                out.println(TraceDigest.of(seed + i, events));
+                TraceDigest.ofAll(seed + i, events).forEach(out::println);
             }
             return 0;
         }

@@ -16,7 +16,7 @@ import org.agrona.collections.Long2LongHashMap;
  * This class has the clock, the network and the story of the run. It also checks the two rules of Raft on which all
  * others rest: a term has one leader, and a committed entry is the same everywhere.
  */
-abstract class SteppedCluster<M extends SteppedMember>
+abstract class SteppedCluster<M extends SteppedMember> implements Simulation
 {
     private static final int MAX_DELAY_STEPS = 63;
     private static final int ORDER_INTERVAL_STEPS = 8;
@@ -43,6 +43,7 @@ abstract class SteppedCluster<M extends SteppedMember>
     private final Long2LongHashMap committedCrcs = new Long2LongHashMap(Long.MIN_VALUE);
     private final StringBuilder story = new StringBuilder();
     private Violation failure;
+    private long digest;
 
     /** @param label tells the random numbers of this simulation from those of the seed's other ones. */
     SteppedCluster(final long seed, final long label, final long stepNs)
@@ -62,8 +63,8 @@ abstract class SteppedCluster<M extends SteppedMember>
     {
     }
 
-    /** @throws Violation if a rule is broken. */
-    void run()
+    @Override
+    public void run()
     {
         try
         {
@@ -184,6 +185,7 @@ abstract class SteppedCluster<M extends SteppedMember>
     /** A message arrives soon, or late, or both, or never. */
     final void send(final int fromId, final int toId, final byte[] message)
     {
+        digest = SimRandom.mix(digest ^ steps) + (message.length * 31L + fromId) * 31 + toId;
         for (final M to : members)
         {
             if (toId == to.id && (side >> fromId & 1) == (side >> toId & 1))
@@ -208,6 +210,7 @@ abstract class SteppedCluster<M extends SteppedMember>
     /** @param crc of the entry, which also covers the entries before it. */
     final void onCommitted(final int id, final long index, final int crc)
     {
+        digest = SimRandom.mix(digest ^ steps) + crc;
         final long known = committedCrcs.put(index, crc);
         Violation.check(Long.MIN_VALUE == known || crc == known, "State Machine Safety", id, index);
     }
@@ -241,9 +244,15 @@ abstract class SteppedCluster<M extends SteppedMember>
         story.append("\n  ").append(steps * stepNs / SimSettings.MS).append(" ms: ").append(text);
     }
 
-    /** What has happened, for a failure. */
-    final String describe()
+    @Override
+    public final String describe()
     {
         return "seed " + seed + ", " + settings() + story;
+    }
+
+    @Override
+    public final long digest()
+    {
+        return digest;
     }
 }

@@ -3,9 +3,11 @@ package io.ukehi.sim;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.List;
 
-/** Runs a seed, and computes the SHA-256 of its whole trace. */
+/** Runs a seed, and computes the SHA-256 of each simulation's trace or story. */
 final class TraceDigest
 {
     private final MessageDigest sha;
@@ -23,22 +25,53 @@ final class TraceDigest
         }
     }
 
+    /** A line for the {@link World} of a seed, and one for each of its small simulations. */
+    static List<String> ofAll(final long seed, final long events)
+    {
+        final List<String> lines = new ArrayList<>(List.of(of(seed, events)));
+        for (final Simulation simulation : List.of(new Restores(seed), new Upgrades(seed), new Procedures(seed),
+            new Reboots(seed), new Archives(seed), new Histories(seed), new Overloads(seed), new Disasters(seed),
+            new Sizes(seed), new MixUps(seed)))
+        {
+            lines.add("  " + simulation.getClass().getSimpleName() + ": " + of(simulation));
+        }
+        return lines;
+    }
+
     /** Events, lines and digest of a seed, as a line of text; a seed that violates a rule ends where it does so. */
     static String of(final long seed, final long events)
     {
         final TraceDigest trace = new TraceDigest();
         final World world = new World(seed, trace::add);
-        String end = "";
+        final String end = endOf(() -> world.run(events));
+        return "seed " + seed + ": " + world.events() + " events, " + trace.summary(world.digest()) + end;
+    }
+
+    private static String of(final Simulation simulation)
+    {
+        final TraceDigest story = new TraceDigest();
+        final String end = endOf(simulation::run);
+        simulation.describe().lines().forEach(story::add);
+        return story.summary(simulation.digest()) + end;
+    }
+
+    private static String endOf(final Runnable simulation)
+    {
         try
         {
-            world.run(events);
+            simulation.run();
+            return "";
         }
         catch (final Violation violation)
         {
-            end = " " + violation.getMessage();
+            return " " + violation.getMessage();
         }
-        return "seed " + seed + ": " + world.events() + " events, " + trace.lines + " lines, digest " +
-            Long.toHexString(world.digest()) + ", SHA-256 " + HexFormat.of().formatHex(trace.sha.digest()) + end;
+    }
+
+    private String summary(final long digest)
+    {
+        return lines + " lines, digest " + Long.toHexString(digest) + ", SHA-256 " +
+            HexFormat.of().formatHex(sha.digest());
     }
 
     private void add(final String line)
