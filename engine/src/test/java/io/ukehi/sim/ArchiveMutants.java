@@ -69,17 +69,17 @@ final class ArchiveMutants
     private static Mutant ofDisasters(
         final String rule, final int row, final String file, final String from, final String to)
     {
-        return new Mutant("disasters: " + rule, row, file, from, to).huntedBy("sim.Disasters");
+        return new Mutant("disasters: " + rule, row, file, from, to).huntedBy("disasters");
     }
 
     private static Mutant ofHistories(
         final String rule, final int row, final String file, final String from, final String to)
     {
-        return new Mutant("histories: " + rule, row, file, from, to).huntedBy("sim.Histories");
+        return new Mutant("histories: " + rule, row, file, from, to).huntedBy("histories");
     }
 
     private static Mutant of(final String rule, final int row, final String file, final String from, final String to)
     {
-        return new Mutant("archive: " + rule, row, "internal/" + file, from, to).huntedBy("sim.Archives");
+        return new Mutant("archive: " + rule, row, "internal/" + file, from, to).huntedBy("archives");
     }
 }

@@ -23,8 +23,6 @@ final class Archives extends SteppedCluster<ArchiveMember>
     static final RebootSettings MACHINE = new RebootSettings(
         SIZE, RebootSettings.SEGMENT, 0, 0, 0, SnapshotPolicy.ENTRIES_DEFAULT, true, false, false, null, false);
 
-    /** A run spans minutes, so only one of this many seeds has one. */
-    private static final int SEEDS_PER_RUN = 50;
     private static final int SEGMENT = RebootSettings.SEGMENT;
     /** The run passes the end of an hour, at which the archive begins another directory. */
     private static final long START_NS = TimeUnit.MINUTES.toNanos(59);
@@ -56,20 +54,11 @@ final class Archives extends SteppedCluster<ArchiveMember>
         archive = new SimArchive(random.split(0), rules);
     }
 
-    /** Runs one seed, also for a {@link MutantHunt}. */
-    static void simulate(final long seed)
-    {
-        new Archives(seed).run();
-    }
-
     @Override
     void play() throws IOException
     {
-        if (SEEDS_PER_RUN / 2 == seed % SEEDS_PER_RUN)
-        {
-            live(random.between(2, 4));
-            live(0);
-        }
+        live(random.between(2, 4));
+        live(0);
     }
 
     /** The life of one cluster. */

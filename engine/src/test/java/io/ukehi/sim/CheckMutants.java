@@ -13,7 +13,7 @@ final class CheckMutants
     static List<Mutant> all()
     {
         return Stream.of(checks(), messages(), failures()).flatMap(List::stream)
-            .map(mutant -> mutant.huntedBy("sim.Upgrades")).toList();
+            .map(mutant -> mutant.huntedBy("upgrades")).toList();
     }
 
     private static List<Mutant> checks()

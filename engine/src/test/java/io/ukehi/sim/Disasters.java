@@ -26,7 +26,6 @@ final class Disasters extends SteppedCluster<DisasterMember>
     private static final int SECOND_STEPS = 20;
     private static final int PATIENCE_STEPS = 2_000;
     private static final int MAX_CLOCK_ERROR_MS = 2_000;
-    private static final int SEEDS_PER_RUN = 4;
 
     /** The disks of a cluster at one moment, by the ids of their members. */
     private record Disks(long identity, Map<Integer, SimDisk> byId)
@@ -49,19 +48,9 @@ final class Disasters extends SteppedCluster<DisasterMember>
         startNs = SimClock.EPOCH_NS;
     }
 
-    /** Runs one seed, also for a {@link MutantHunt}. */
-    static void simulate(final long seed)
-    {
-        new Disasters(seed).run();
-    }
-
     @Override
     void play() throws IOException
     {
-        if (1 != seed % SEEDS_PER_RUN)
-        {
-            return;
-        }
         IntStream.rangeClosed(1, founders).forEach(id -> members.add(new DisasterMember(this, id)));
         Disks lost = null;
         for (int left = random.between(1, 4); left > 0; left--)

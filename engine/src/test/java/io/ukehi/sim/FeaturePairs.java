@@ -12,10 +12,17 @@ final class FeaturePairs
 
     private final long[][] counts = new long[ALL.length][ALL.length];
 
-    /** @param used by one run. A procedure or a fault counts only if it has happened, not if it was merely drawn. */
-    synchronized void add(final Set<Feature> used)
+    /**
+     * Counts a finished run if it is one of {@link Procedures}. A procedure or a fault counts only if it has happened,
+     * not if it was merely drawn.
+     */
+    synchronized void add(final Simulation run)
     {
-        used.forEach(one -> used.forEach(other -> counts[one.ordinal()][other.ordinal()]++));
+        if (run instanceof Procedures procedures)
+        {
+            final Set<Feature> used = procedures.used;
+            used.forEach(one -> used.forEach(other -> counts[one.ordinal()][other.ordinal()]++));
+        }
     }
 
     /** The pairs that no run has combined. Every pair can occur. */

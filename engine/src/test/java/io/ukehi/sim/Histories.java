@@ -31,7 +31,6 @@ final class Histories extends SteppedCluster<Histories.Member>
     private static final long YEAR_NS = 365 * 86_400 * SECOND_NS;
     private static final long STEP_NS = 50 * SimSettings.MS;
     private static final int PATIENCE_STEPS = 2_000;
-    private static final int SEEDS_PER_RUN = 10;
 
     final HistoryRules rules = new HistoryRules(this);
     final SimArchive archive = new SimArchive(random.split(0), rules);
@@ -50,12 +49,6 @@ final class Histories extends SteppedCluster<Histories.Member>
         startNs = SimClock.EPOCH_NS;
     }
 
-    /** Runs one seed, also for a {@link MutantHunt}. */
-    static void simulate(final long seed)
-    {
-        new Histories(seed).run();
-    }
-
     @Override
     long wallNs()
     {
@@ -65,10 +58,6 @@ final class Histories extends SteppedCluster<Histories.Member>
     @Override
     void play() throws IOException
     {
-        if (3 != seed % SEEDS_PER_RUN)
-        {
-            return;
-        }
         rules.onCluster(identity, 0, 0);
         IntStream.rangeClosed(1, size).forEach(id -> members.add(new Member(id)));
         live();

@@ -495,12 +495,6 @@ final class MixUps implements Simulation
         return text.append("\nwhat happened:").append(story).toString();
     }
 
-    /** Runs one seed, for a {@link MutantHunt}. */
-    static void simulate(final long seed)
-    {
-        new MixUps(seed).run();
-    }
-
     @Override
     public long digest()
     {

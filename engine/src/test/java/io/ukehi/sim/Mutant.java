@@ -9,8 +9,8 @@ import java.util.List;
  * @param row   of the rule in {@code rules.md}.
  * @param file  below {@code io/ukehi}, without {@code .java}.
  * @param edits each of which fits at exactly one place.
- * @param test  the class below {@code io.ukehi} whose static method {@code simulate(seed)} must notice the fault; null
- *              if the {@link Swarm} must.
+ * @param test  what must notice the fault: the name of a small simulation, or a class below {@code io.ukehi} with a
+ *              static method {@code simulate(seed)}; null for all simulations of the {@link Swarm}.
  */
 record Mutant(String rule, int row, String file, List<Edit> edits, String test)
 {
@@ -29,10 +29,10 @@ record Mutant(String rule, int row, String file, List<Edit> edits, String test)
         this(rule, row, file, edits, null);
     }
 
-    /** This fault, hunted by a test's own simulation because the swarm reaches it seldom or never. */
-    Mutant huntedBy(final String testClass)
+    /** This fault, hunted by one simulation alone, because the swarm reaches it seldom or never. */
+    Mutant huntedBy(final String simulation)
     {
-        return new Mutant(rule, row, file, edits, testClass);
+        return new Mutant(rule, row, file, edits, simulation);
     }
 
     /** The source with the rule broken. */

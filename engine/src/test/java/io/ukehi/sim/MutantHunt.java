@@ -90,7 +90,11 @@ final class MutantHunt
         final Constructor<?> constructor = swarmClass.getConstructor(long.class, long.class, long.class);
         final Object swarm = constructor.newInstance(base, seeds, events);
         final String test = mutant.test();
-        if (null != test)
+        if (null != test && !test.contains("."))
+        {
+            swarmClass.getMethod("only", String.class).invoke(swarm, test);
+        }
+        else if (null != test)
         {
             final Method simulate =
                 swarmClass.getClassLoader().loadClass("io.ukehi." + test).getDeclaredMethod("simulate", long.class);

@@ -47,6 +47,6 @@ final class OverloadMutants
                 "ofAll < size", "true"),
             new Mutant("overload: a greedy client keeps the whole window", 133, "internal/replica/ApplyWindow",
                 " || ofSender * (sessions + 1) < size", ""))
-            .map(mutant -> mutant.huntedBy("sim.Overloads")).toList();
+            .map(mutant -> mutant.huntedBy("overloads")).toList();
     }
 }

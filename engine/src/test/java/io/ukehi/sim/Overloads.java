@@ -54,12 +54,6 @@ final class Overloads extends SteppedCluster<OverloadMember>
         super(seed, 17, STEP_NS);
     }
 
-    /** @throws Violation if a rule is broken. */
-    static void simulate(final long seed)
-    {
-        new Overloads(seed).run();
-    }
-
     /** The number of calls of a cost that make a burst. */
     static int countOf(final long costNs)
     {

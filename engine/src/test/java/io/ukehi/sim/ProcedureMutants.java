@@ -31,6 +31,6 @@ final class ProcedureMutants
                 List.of(new Mutant.Edit(setAside, ""),
                 new Mutant.Edit("directory.doubt().raise(", setAside + " directory.doubt().raise("))))
             .map(mutant -> new Mutant("procedures: " + mutant.rule(), mutant.row(), mutant.file(), mutant.edits(),
-                "sim.Procedures")).toList();
+                "procedures")).toList();
     }
 }

@@ -90,12 +90,6 @@ final class Procedures extends SteppedCluster<ProcedureMember>
         };
     }
 
-    /** Runs one seed, also for a {@link MutantHunt}. */
-    static void simulate(final long seed)
-    {
-        new Procedures(seed).run();
-    }
-
     boolean has(final Feature feature)
     {
         return features.contains(feature);

@@ -22,7 +22,7 @@ class ProceduresTest
         {
             final Procedures procedures = new Procedures(seed);
             assertDoesNotThrow(procedures::run, procedures::describe);
-            pairs.add(procedures.used);
+            pairs.add(procedures);
         }
         assertEquals(List.of(), pairs.missing());
     }

@@ -43,6 +43,6 @@ final class RebootMutants
 
     private static Mutant of(final String rule, final int row, final String file, final String from, final String to)
     {
-        return new Mutant("reboots: " + rule, row, "internal/" + file, from, to).huntedBy("sim.Reboots");
+        return new Mutant("reboots: " + rule, row, "internal/" + file, from, to).huntedBy("reboots");
     }
 }

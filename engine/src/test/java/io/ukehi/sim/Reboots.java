@@ -18,8 +18,6 @@ final class Reboots extends SteppedCluster<RebootMember>
     static final long STEP_NS = 25 * SimSettings.MS;
     static final int SECOND_STEPS = 40;
 
-    /** A run costs about half as much as a {@link World}, so only one of this many seeds has one. */
-    private static final int SEEDS_PER_RUN = 10;
 
     final CheckPolicy checks;
     final RebootSettings settings;
@@ -42,19 +40,9 @@ final class Reboots extends SteppedCluster<RebootMember>
             CheckPolicy.OFF : CheckPolicy.every(1000 * SimSettings.MS);
     }
 
-    /** Runs one seed, also for a {@link MutantHunt}. */
-    static void simulate(final long seed)
-    {
-        new Reboots(seed).run();
-    }
-
     @Override
     void play()
     {
-        if (0 != seed % SEEDS_PER_RUN)
-        {
-            return;
-        }
         final boolean isJoining = RebootSettings.Absence.NEW == settings.absence();
         for (int id = 1; id <= settings.size() + (isJoining ? 1 : 0); id++)
         {

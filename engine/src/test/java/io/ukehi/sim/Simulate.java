@@ -3,20 +3,18 @@ package io.ukehi.sim;
 import java.io.PrintStream;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.function.LongFunction;
-import java.util.function.Supplier;
+import java.util.Objects;
 
 /**
  * Runs the simulator, from a test with {@link #check} or from the command line with {@code --seed N [--seeds N]
  * [--events N] [--trace | --digest | --mix-ups | --upgrades | --procedures]}. The command line runs each seed as a
- * cluster with faults ({@link World}), with {@link Restores}, {@link Upgrades}, {@link Procedures}, {@link Reboots},
- * {@link Archives}, {@link Histories}, {@link Overloads}, {@link Disasters} and {@link Sizes}, and as clusters
- * with operators' mistakes ({@link MixUps}).
- * The last three options run only that part.
+ * cluster with faults ({@link World}), and then its small simulations. The last three options run only one of these.
  */
 public final class Simulate
 {
     private static final int LAST_LINES = 50;
+    /** Each of these options runs the small simulation of that name alone. */
+    private static final List<String> PARTS = List.of("--mix-ups", "--upgrades", "--procedures");
 
     private Simulate()
     {
@@ -38,8 +36,7 @@ public final class Simulate
         long events = 20_000;
         boolean isTracing = false;
         boolean isDigest = false;
-        final FeaturePairs pairs = new FeaturePairs();
-        LongFunction<String> part = null;
+        SmallSimulation part = null;
         for (int i = 0; i < args.length; i++)
         {
             switch (args[i])
@@ -49,14 +46,13 @@ public final class Simulate
                 case "--events" -> events = Long.parseLong(args[++i]);
                 case "--trace" -> isTracing = true;
                 case "--digest" -> isDigest = true;
-                case "--mix-ups" -> part = Simulate::mixUpReport;
-                case "--upgrades" -> part = Simulate::upgradeReport;
-                case "--procedures" -> part = each -> procedureReport(each, pairs);
                 default ->
                 {
-                    out.println("usage: simulate [--seed N] [--seeds N] [--events N] " +
-                        "[--trace | --digest | --mix-ups | --upgrades | --procedures]");
-                    return 2;
+                    if (!PARTS.contains(args[i]))
+                    {
+                        return usage(out);
+                    }
+                    part = SmallSimulation.named(args[i].substring(2));
                 }
             }
         }
@@ -68,75 +64,48 @@ public final class Simulate
             }
             return 0;
         }
-        final int code = null != part ? runPart(part, seed, seeds, out) : live(seed, seeds, events, isTracing, out);
-        if (List.of(args).contains("--procedures"))
-        {
-            out.println(pairs);
-        }
-        return code;
+        return null != part ? runPart(part, seed, seeds, out) : live(seed, seeds, events, isTracing, out);
     }
 
-    /** @param part runs one of a seed's simulations, and returns what went wrong, or null. */
-    private static int runPart(
-        final LongFunction<String> part, final long seed, final long seeds, final PrintStream out)
+    private static int usage(final PrintStream out)
     {
+        out.println("usage: simulate [--seed N] [--seeds N] [--events N] [--trace | --digest | " +
+            String.join(" | ", PARTS) + "]");
+        return 2;
+    }
+
+    private static int runPart(final SmallSimulation part, final long seed, final long seeds, final PrintStream out)
+    {
+        final FeaturePairs pairs = new FeaturePairs();
         int bad = 0;
         for (long i = 0; i < seeds; i++)
         {
-            bad += isGood(part.apply(seed + i), out) ? 0 : 1;
+            final Simulation simulation = part.create(seed + i);
+            final String report = reportOf(part, simulation, seed + i);
+            pairs.add(simulation);
+            if (null != report)
+            {
+                out.println(report);
+                bad++;
+            }
         }
         out.printf("%d of %d seeds violate a rule%n", bad, seeds);
-        return bad > 0 ? 1 : 0;
-    }
-
-    private static boolean isGood(final String report, final PrintStream out)
-    {
-        if (null != report)
+        if (SmallSimulation.PROCEDURES == part)
         {
-            out.println(report);
+            out.println(pairs);
         }
-        return null == report;
-    }
-
-    /** What went wrong in a seed's {@link MixUps}, null if nothing did. */
-    private static String mixUpReport(final long seed)
-    {
-        final MixUps world = new MixUps(seed);
-        return reportOf(world::run, world::describe, seed + " --mix-ups");
-    }
-
-    /** What went wrong in a seed's {@link Upgrades}, null if nothing did. */
-    private static String upgradeReport(final long seed)
-    {
-        final Upgrades upgrades = new Upgrades(seed);
-        return reportOf(upgrades::run, upgrades::describe, seed + " --upgrades");
-    }
-
-    /** What went wrong in a seed's {@link Procedures}, null if nothing did. */
-    private static String procedureReport(final long seed, final FeaturePairs pairs)
-    {
-        final Procedures procedures = new Procedures(seed);
-        final String report = reportOf(procedures::run, procedures::describe, seed + " --procedures");
-        pairs.add(procedures.used);
-        return report;
+        return bad > 0 ? 1 : 0;
     }
 
     /** What went wrong first in a seed's small simulations; null if nothing did. */
     private static String smallReport(final long seed)
     {
-        final Restores restores = new Restores(seed);
-        String report = reportOf(restores::run, restores::describe, Long.toString(seed));
-        report = null != report ? report : upgradeReport(seed);
-        report = null != report ? report : procedureReport(seed, new FeaturePairs());
-        for (final SteppedCluster<?> cluster : List.of(new Reboots(seed), new Archives(seed), new Histories(seed),
-            new Overloads(seed), new Disasters(seed), new Sizes(seed)))
-        {
-            report = null != report ? report : reportOf(cluster::run, cluster::describe, Long.toString(seed));
-        }
-        return null != report ? report : mixUpReport(seed);
+        return SmallSimulation.ofSeed(seed).stream().map(kind -> reportOf(kind, kind.create(seed), seed))
+            .filter(Objects::nonNull).findFirst().orElse(null);
     }
 
-    private static String reportOf(final Runnable simulation, final Supplier<String> story, final String arguments)
+    /** Runs a simulation, and returns what went wrong; null if nothing did. */
+    private static String reportOf(final SmallSimulation kind, final Simulation simulation, final long seed)
     {
         try
         {
@@ -145,8 +114,8 @@ public final class Simulate
         }
         catch (final Violation violation)
         {
-            return "VIOLATION: " + violation.getMessage() + "\n" + story.get() + "\n" + stackOf(violation) +
-                "replay: ./ukehi simulate --seed " + arguments;
+            return "VIOLATION: " + violation.getMessage() + "\n" + simulation.describe() + "\n" + stackOf(violation) +
+                "replay: ./ukehi simulate --seed " + seed + (PARTS.contains("--" + kind) ? " --" + kind : "");
         }
     }
 
@@ -178,16 +147,10 @@ public final class Simulate
             {
                 world.run(events);
                 total += world.events();
-                new Restores(seed + i).run();
-                Upgrades.simulate(seed + i);
-                Procedures.simulate(seed + i);
-                Reboots.simulate(seed + i);
-                Archives.simulate(seed + i);
-                Histories.simulate(seed + i);
-                Overloads.simulate(seed + i);
-                Disasters.simulate(seed + i);
-                Sizes.simulate(seed + i);
-                bad += isGood(mixUpReport(seed + i), out) ? 0 : 1;
+                for (final SmallSimulation kind : SmallSimulation.ofSeed(seed + i))
+                {
+                    kind.create(seed + i).run();
+                }
             }
             catch (final Violation violation)
             {

@@ -31,6 +31,6 @@ final class SizeMutants
 
     private static Mutant of(final String rule, final int row, final String file, final String from, final String to)
     {
-        return new Mutant("sizes: " + rule, row, "internal/" + file, from, to).huntedBy("sim.Sizes");
+        return new Mutant("sizes: " + rule, row, "internal/" + file, from, to).huntedBy("sizes");
     }
 }

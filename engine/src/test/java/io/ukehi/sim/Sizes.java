@@ -24,7 +24,6 @@ final class Sizes extends SteppedCluster<SizedMember>
     private static final int PATIENCE_STEPS = 6_000;
     /** Members look at their room twice a second, and a change takes an entry. */
     private static final int AGREEMENT_STEPS = 40;
-    private static final int SEEDS_PER_RUN = 4;
 
     /** What the leader proposes. */
     enum Load
@@ -49,19 +48,9 @@ final class Sizes extends SteppedCluster<SizedMember>
         startNs = SimClock.EPOCH_NS;
     }
 
-    /** Runs one seed, also for a {@link MutantHunt}. */
-    static void simulate(final long seed)
-    {
-        new Sizes(seed).run();
-    }
-
     @Override
     void play()
     {
-        if (2 != seed % SEEDS_PER_RUN)
-        {
-            return;
-        }
         while (lastId < founders)
         {
             members.add(new SizedMember(this, ++lastId));

@@ -50,6 +50,19 @@ public final class Swarm
         simulation = ofSeed;
     }
 
+    /** Runs only the small simulation with this name, such as {@code reboots}, for its share of the seeds. */
+    public void only(final String name)
+    {
+        final SmallSimulation kind = SmallSimulation.named(name);
+        simulation = seed ->
+        {
+            if (kind.runsFor(seed))
+            {
+                kind.create(seed).run();
+            }
+        };
+    }
+
     /**
      * Runs, and returns whether no rule was violated.
      *
@@ -114,18 +127,12 @@ public final class Swarm
         final World world = new World(seed, null);
         world.run(events);
         collect(world);
-        new MixUps(seed).run();
-        new Restores(seed).run();
-        Upgrades.simulate(seed);
-        final Procedures procedures = new Procedures(seed);
-        procedures.run();
-        pairs.add(procedures.used);
-        Reboots.simulate(seed);
-        Archives.simulate(seed);
-        Histories.simulate(seed);
-        Overloads.simulate(seed);
-        Disasters.simulate(seed);
-        Sizes.simulate(seed);
+        for (final SmallSimulation kind : SmallSimulation.ofSeed(seed))
+        {
+            final Simulation small = kind.create(seed);
+            small.run();
+            pairs.add(small);
+        }
     }
 
     private synchronized void collect(final World world)

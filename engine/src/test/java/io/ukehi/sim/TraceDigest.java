@@ -29,12 +29,7 @@ final class TraceDigest
     static List<String> ofAll(final long seed, final long events)
     {
         final List<String> lines = new ArrayList<>(List.of(of(seed, events)));
-        for (final Simulation simulation : List.of(new Restores(seed), new Upgrades(seed), new Procedures(seed),
-            new Reboots(seed), new Archives(seed), new Histories(seed), new Overloads(seed), new Disasters(seed),
-            new Sizes(seed), new MixUps(seed)))
-        {
-            lines.add("  " + simulation.getClass().getSimpleName() + ": " + of(simulation));
-        }
+        SmallSimulation.ofSeed(seed).forEach(kind -> lines.add("  " + kind + ": " + of(kind.create(seed))));
         return lines;
     }
 

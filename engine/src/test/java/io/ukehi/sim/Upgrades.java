@@ -71,12 +71,6 @@ final class Upgrades extends SteppedCluster<UpgradeMember>
         callers = new UpgradeCallers(this, random.split(11));
     }
 
-    /** Runs one seed, also for a {@link MutantHunt}. */
-    static void simulate(final long seed)
-    {
-        new Upgrades(seed).run();
-    }
-
     @Override
     void play()
     {

@@ -53,7 +53,7 @@ class ViolationReportTest
     @Test
     void shouldTellWhatPeopleDidAndTheCommandThatBringsItBack() throws Exception
     {
-        final Mutant mutant = mutant("a new cluster does not wait for silent members").huntedBy("sim.MixUps");
+        final Mutant mutant = mutant("a new cluster does not wait for silent members").huntedBy("mix-ups");
         final MutantHunt.Result found = hunt(mutant);
         final Class<?> simulate = new MutantLoader(mutant).loadClass(Simulate.class.getName());
 
