@@ -13,6 +13,7 @@ import java.util.Objects;
 public final class Simulate
 {
     private static final int LAST_LINES = 50;
+    private static final List<String> WITH_NUMBER = List.of("--seed", "--seeds", "--events");
     /** Each of these options runs the small simulation of that name alone. */
     private static final List<String> PARTS = List.of("--mix-ups", "--upgrades", "--procedures");
 
@@ -27,7 +28,7 @@ public final class Simulate
 
     /**
      * Runs a command line, and returns its exit code: 0 if no seed violates a rule, 1 if one does, and 2 for an unknown
-     * argument.
+     * argument, or a missing or malformed number.
      */
     public static int run(final String[] args, final PrintStream out)
     {
@@ -39,6 +40,11 @@ public final class Simulate
         SmallSimulation part = null;
         for (int i = 0; i < args.length; i++)
         {
+            if (WITH_NUMBER.contains(args[i]) && (i + 1 == args.length || !isNumber(args[i + 1])))
+            {
+                out.println(args[i] + " needs a whole number");
+                return usage(out);
+            }
             switch (args[i])
             {
                 case "--seed" -> seed = Long.parseLong(args[++i]);
@@ -65,6 +71,19 @@ public final class Simulate
             return 0;
         }
         return null != part ? runPart(part, seed, seeds, out) : live(seed, seeds, events, isTracing, out);
+    }
+
+    private static boolean isNumber(final String text)
+    {
+        try
+        {
+            Long.parseLong(text);
+            return true;
+        }
+        catch (final NumberFormatException ignore)
+        {
+            return false;
+        }
     }
 
     private static int usage(final PrintStream out)
