@@ -131,7 +131,7 @@ final class AccountHolders
             number = 0;
             return;
         }
-        Violation.check(Verdict.APPLIED == verdict || Verdict.REPEATED == verdict,
+        Rule.check(Verdict.APPLIED == verdict || Verdict.REPEATED == verdict,
             "a command is applied or fails, and is not " + verdict, 0, number);
         acknowledge(number, new Result(
             session.replyIndex(sequence), session.replyBuffer().getByte(session.replyOffset(sequence))));
@@ -141,7 +141,7 @@ final class AccountHolders
     private void acknowledge(final int ofCommand, final Result result)
     {
         final Result before = acknowledged.put(ofCommand, result);
-        Violation.check(null == before || before.equals(result), "a key repeats its result", 0, ofCommand);
+        Rule.check(null == before || before.equals(result), "a key repeats its result", 0, ofCommand);
     }
 
     /** With a key, the client may send the command again, as a caller does that has missed the reply. */
@@ -169,9 +169,9 @@ final class AccountHolders
         final Map<Integer, Result> applied = new HashMap<>();
         for (Lineage state = member.accounts.lineage(); null != state.before(); state = state.before())
         {
-            Violation.check(null == applied.put(state.call(), new Result(state.index(), state.fee())),
+            Rule.check(null == applied.put(state.call(), new Result(state.index(), state.fee())),
                 "a command is applied once", member.id, state.index());
-            Violation.check(!failed.get(state.call()),
+            Rule.check(!failed.get(state.call()),
                 "a command whose caller was told that it has failed has changed nothing", member.id, state.index());
         }
         acknowledged.forEach((ofCommand, result) ->
@@ -179,7 +179,7 @@ final class AccountHolders
             final Result now = applied.get(ofCommand);
             // The operator has changed the fee of a command, or without a digest has let it fail.
             final boolean isChanged = null == now ? world.has(Feature.NO_DIGEST) : now.index == result.index;
-            Violation.check(result.equals(now) || rewritten.get(ofCommand) && isChanged,
+            Rule.check(result.equals(now) || rewritten.get(ofCommand) && isChanged,
                 "an acknowledged result stays", member.id, result.index);
         });
     }

@@ -26,13 +26,13 @@ final class ArchiveMember extends SteppedMember
     @Override
     LogConfig logConfig()
     {
-        return RebootSettings.logConfig();
+        return SmallStorage.logConfig();
     }
 
     @Override
     SnapshotConfig snapshotConfig()
     {
-        return RebootSettings.SNAPSHOTS;
+        return SmallStorage.SNAPSHOTS;
     }
 
     @Override
@@ -42,15 +42,15 @@ final class ArchiveMember extends SteppedMember
         config.heartbeatIntervalNs = 2 * Archives.STEP_NS;
         config.electionTimeoutMinNs = 8 * Archives.STEP_NS;
         config.electionTimeoutMaxNs = 16 * Archives.STEP_NS;
-        config.maxAppendBytes = RebootSettings.SEGMENT / 2;
-        config.maxInflightBytes = 2 * RebootSettings.SEGMENT;
+        config.maxAppendBytes = SmallStorage.SEGMENT / 2;
+        config.maxInflightBytes = 2 * SmallStorage.SEGMENT;
         return config;
     }
 
     @Override
     SnapshotPolicy policy()
     {
-        return Archives.MACHINE.policy();
+        return SmallStorage.policy(SnapshotPolicy.ENTRIES_DEFAULT);
     }
 
     @Override
@@ -58,7 +58,7 @@ final class ArchiveMember extends SteppedMember
     {
         return new ReplicaLimits(64).withApplyLimit(64).withPendingLimit(1024).withSessions(SESSIONS)
             .withReadQueueLength(1024).withPendingLength(1024 * 1024)
-            .with(CheckPolicy.every(1000 * SimSettings.MS));
+            .with(CheckPolicy.every(1000 * SimClock.MS));
     }
 
     @Override

@@ -90,9 +90,9 @@ final class ArchiveRules implements SimArchive.Witness
                 ledger.add(new Committed(entry.frameCrc(), entry.clusterTimeNs(), world.timeNs()));
             }
         }
-        Violation.check(!log.isFull() || hasHadAbsentMember, "an archive fills no member's disk", member.id, 0);
-        Violation.check(hasHadAbsentMember ||
-            member.disk.allocated() <= world.policy.backlogLength() + OTHER_SEGMENTS * RebootSettings.SEGMENT,
+        Rule.check(!log.isFull() || hasHadAbsentMember, "an archive fills no member's disk", member.id, 0);
+        Rule.check(hasHadAbsentMember ||
+            member.disk.allocated() <= world.policy.backlogLength() + OTHER_SEGMENTS * SmallStorage.SEGMENT,
             "a member keeps log for the archive only up to its limit", member.id, member.disk.allocated());
     }
 
@@ -103,7 +103,7 @@ final class ArchiveRules implements SimArchive.Witness
         if (gap.find())
         {
             final boolean hasRoom =
-                SimDisk.UNBOUNDED == world.capacity && world.policy.backlogLength() > 100 * RebootSettings.SEGMENT;
+                SimDisk.UNBOUNDED == world.capacity && world.policy.backlogLength() > 100 * SmallStorage.SEGMENT;
             world.check(!hasRoom || hasHadAbsentMember, "members keep the log that the archive lacks", member.id);
             reported.set(Integer.parseInt(gap.group(1)), Integer.parseInt(gap.group(2)) + 1);
         }
@@ -185,23 +185,23 @@ final class ArchiveRules implements SimArchive.Witness
     {
         final long lagNs =
             reachedIndex + 1 < ledger.size() ? world.timeNs() - ledger.get((int)reachedIndex + 1).sinceNs : 0;
-        Violation.check(lagNs <= MAX_LAG_NS, "a healthy archive is at most ten seconds behind", 0, lagNs);
+        Rule.check(lagNs <= MAX_LAG_NS, "a healthy archive is at most ten seconds behind", 0, lagNs);
     }
 
     void checkEnd() throws IOException
     {
-        Violation.check(reachedIndex == ledger.size() - 1, "the archive gets the last entry", 0, reachedIndex);
+        Rule.check(reachedIndex == ledger.size() - 1, "the archive gets the last entry", 0, reachedIndex);
         for (int index = archived.nextClearBit(1); index <= reachedIndex; index = archived.nextClearBit(index + 1))
         {
-            Violation.check(reported.get(index), "a gap is reported", 0, index);
+            Rule.check(reported.get(index), "a gap is reported", 0, index);
         }
-        earlierFiles.forEach((name, bytes) -> Violation.check(
+        earlierFiles.forEach((name, bytes) -> Rule.check(
             bytes == world.archive.files.get(name), "a cluster leaves the files of another one alone", 0, 0));
 
         final Contents contents = new History(world.archive, "%016x".formatted(world.identity)).contents();
-        Violation.check(contents.damage().isEmpty(), "the files fit together " + contents.damage(), 0, 0);
-        Violation.check(contents.gaps().isEmpty() || !reported.isEmpty(), "no gap is new " + contents.gaps(), 0, 0);
-        Violation.check(!contents.spans().isEmpty() && contents.spans().getLast().end().last() == reachedIndex,
+        Rule.check(contents.damage().isEmpty(), "the files fit together " + contents.damage(), 0, 0);
+        Rule.check(contents.gaps().isEmpty() || !reported.isEmpty(), "no gap is new " + contents.gaps(), 0, 0);
+        Rule.check(!contents.spans().isEmpty() && contents.spans().getLast().end().last() == reachedIndex,
             "a snapshot follows a gap", 0, reachedIndex);
         checkLength(contents);
     }
@@ -215,7 +215,7 @@ final class ArchiveRules implements SimArchive.Witness
             final long newest = contents.snapshots().getLast().last();
             final long length = ownFiles().filter(name -> lastIndexOf(name) <= newest)
                 .mapToLong(name -> world.archive.files.get(name).length).sum();
-            Violation.check(length <= policy.maxLength(), "retention removes what is too much", 0, length);
+            Rule.check(length <= policy.maxLength(), "retention removes what is too much", 0, length);
         }
     }
 }

@@ -2,7 +2,6 @@ package io.ukehi.sim;
 
 import io.ukehi.internal.archive.ArchivePolicy;
 import io.ukehi.internal.replica.Replica;
-import io.ukehi.internal.replica.SnapshotPolicy;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -16,14 +15,12 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class Archives extends SteppedCluster<ArchiveMember>
 {
-    static final long STEP_NS = 50 * SimSettings.MS;
+    static final long STEP_NS = 50 * SimClock.MS;
     static final int SECOND_STEPS = 20;
     static final int SIZE = 3;
-    /** Only its state machine and its policy for snapshots are used. */
-    static final RebootSettings MACHINE = new RebootSettings(
-        SIZE, RebootSettings.SEGMENT, 0, 0, 0, SnapshotPolicy.ENTRIES_DEFAULT, true, false, false, null, false);
+    static final Ballast.Settings MACHINE = new Ballast.Settings(SmallStorage.SEGMENT, true, false);
 
-    private static final int SEGMENT = RebootSettings.SEGMENT;
+    private static final int SEGMENT = SmallStorage.SEGMENT;
     /** The run passes the end of an hour, at which the archive begins another directory. */
     private static final long START_NS = TimeUnit.MINUTES.toNanos(59);
 
@@ -38,7 +35,7 @@ final class Archives extends SteppedCluster<ArchiveMember>
     /** Of each member's disk. */
     final long capacity;
 
-    private final UnsafeBuffer command = new UnsafeBuffer(new byte[RebootSettings.MAX_PAYLOAD_LENGTH]);
+    private final UnsafeBuffer command = new UnsafeBuffer(new byte[SmallStorage.MAX_PAYLOAD_LENGTH]);
     private boolean isLoaded = true;
 
     Archives(final long seed)

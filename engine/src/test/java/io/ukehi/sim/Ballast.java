@@ -13,6 +13,11 @@ import org.agrona.concurrent.UnsafeBuffer;
 /** A state machine with a state of a given length, which costs nothing to keep: a counter, and padding. */
 final class Ballast implements StateMachine
 {
+    /** @param isPausing whether commands wait while the state machine writes a snapshot. */
+    record Settings(int stateLength, boolean hasDigest, boolean isPausing)
+    {
+    }
+
     private static final int RECORD_LENGTH = 1024;
     private static final int FRAME_HEADER_LENGTH = 48;
 
@@ -23,17 +28,17 @@ final class Ballast implements StateMachine
     /** Whether the open snapshot has begun to write. */
     boolean isWriting;
 
-    private final RebootSettings settings;
+    private final Settings settings;
     private final Runnable beforeFreezing;
 
-    Ballast(final RebootSettings settings, final Runnable beforeFreezing)
+    Ballast(final Settings settings, final Runnable beforeFreezing)
     {
         this.settings = settings;
         this.beforeFreezing = beforeFreezing;
     }
 
     /** For the final check. */
-    static FinalCheck.Program<Ballast> program(final RebootSettings settings)
+    static FinalCheck.Program<Ballast> program(final Settings settings)
     {
         return new FinalCheck.Program<>()
         {

@@ -66,7 +66,7 @@ final class Calls
                 return;
             }
             call.isConfirmed = true;
-            call.isHandled |= call.unknownNs >= 0 && user.requestedNs - call.unknownNs >= 1_000 * SimSettings.MS;
+            call.isHandled |= call.unknownNs >= 0 && user.requestedNs - call.unknownNs >= 1_000 * SimClock.MS;
             user.check(null == call.holder || call.isHandled, "a named sender confirms only replies that are handled");
         }
     }
@@ -89,12 +89,12 @@ final class Calls
     {
         final Call call = of(header);
         final long index = header.index();
-        Violation.check(0 == call.index || call.index == index, "a session's command is applied at one index",
+        Rule.check(0 == call.index || call.index == index, "a session's command is applied at one index",
             node.id(), index);
-        Violation.check(index <= call.finalIndex,
+        Rule.check(index <= call.finalIndex,
             "a command is not applied after its sender has learned that it was not", node.id(), index);
         final SessionState session = node.replica().sessions().get(header.sessionId());
-        Violation.check(session.firstUnanswered() <= firstUnanswered.get(session.id()),
+        Rule.check(session.firstUnanswered() <= firstUnanswered.get(session.id()),
             "a reply is kept until its client has it", node.id(), index);
         if (0 == call.index)
         {
@@ -116,7 +116,7 @@ final class Calls
             {
                 other += step;
             }
-            Violation.check(!calls.containsKey(other) || (calls.get(other).index - index) * step > 0,
+            Rule.check(!calls.containsKey(other) || (calls.get(other).index - index) * step > 0,
                 "a session's commands are applied in order", node.id(), index);
         }
     }

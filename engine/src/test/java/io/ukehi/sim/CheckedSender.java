@@ -42,7 +42,7 @@ final class CheckedSender implements PeerSender
 
     private void require(final boolean holds, final String rule, final long value)
     {
-        Violation.check(holds, rule, node.id(), value);
+        Rule.check(holds, rule, node.id(), value);
     }
 
     /** A node that has lost acknowledged entries must not take part in decisions until it has them again. */
@@ -201,7 +201,7 @@ final class CheckedSender implements PeerSender
         final SimNode leader = node.world().leaderOf(term);
         if (null != leader && match > 0)
         {
-            Violation.check(match <= leader.log().lastIndex() && leader.digestAt(match) == node.digestAt(match),
+            Rule.check(match <= leader.log().lastIndex() && leader.digestAt(match) == node.digestAt(match),
                 "a follower vouches for what the leader has, never for its own tail", node.id(), match);
         }
     }

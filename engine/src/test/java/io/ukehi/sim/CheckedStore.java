@@ -100,7 +100,7 @@ final class CheckedStore extends WrappedMachine implements Services
         if (null != transaction)
         {
             final List<String> changes = transaction.applyTo(state, header.clusterTimeNs());
-            Violation.check(state.equals(state()) &&
+            Rule.check(state.equals(state()) &&
                 (isWatched ? changes : List.of()).equals(published.stream().sorted().toList()),
                 "a transaction makes and publishes all changes of one side", 0, index);
         }
@@ -137,7 +137,7 @@ final class CheckedStore extends WrappedMachine implements Services
         machine.onTimer(header, timerId);
         final Map<String, Long> after = state();
         final List<String> gone = state.keySet().stream().filter(key -> !after.containsKey(key)).toList();
-        Violation.check(firstNs <= header.clusterTimeNs() && 1 == gone.size() &&
+        Rule.check(firstNs <= header.clusterTimeNs() && 1 == gone.size() &&
             firstNs == state.remove(gone.getFirst()) && state.equals(after) &&
             published.equals(services.lastPublished(Watches.TOPIC) > 0 ? gone : List.of()),
             "keys expire in their turn, not early, and with a message", 0, index);

@@ -28,9 +28,9 @@ final class CheckedTimerLimit extends WrappedMachine
                 final long before = node.replica().timerCount();
                 final boolean isSet = services.schedule(timerId, deadlineNs);
                 final int limit = node.world().members().agreedAt(node.replica().appliedIndex()).timerLimit();
-                Violation.check(before < limit || before == node.replica().timerCount(),
+                Rule.check(before < limit || before == node.replica().timerCount(),
                     "no timer is added beyond the agreed limit", node.id(), before);
-                Violation.check(before >= limit || isSet,
+                Rule.check(before >= limit || isSet,
                     "no timer is refused below the agreed limit", node.id(), before);
                 return isSet;
             }

@@ -2,6 +2,7 @@ package io.ukehi.sim;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import io.ukehi.internal.os.DirectBuffers;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.EntryType;
 import java.util.BitSet;
@@ -82,16 +83,16 @@ final class Chronicle
         final long index = buffer.getLong(offset, LITTLE_ENDIAN);
         if (EntryType.FAILURE == entry.type())
         {
-            final BitSet calls =
-                BitSet.valueOf(Calls.bytes(buffer, offset + CALLS_OFFSET, entry.payloadLength() - CALLS_OFFSET));
-            Violation.check(witnessesOf(index, calls).cardinality() > size / 2,
+            final BitSet calls = BitSet.valueOf(
+                DirectBuffers.copyOf(buffer, offset + CALLS_OFFSET, entry.payloadLength() - CALLS_OFFSET));
+            Rule.check(witnessesOf(index, calls).cardinality() > size / 2,
                 "only a failure on a majority is recorded", id, index);
             return new Finding(entry.index(), entry.term(), index, null, calls);
         }
 
         final long digest = buffer.getLong(offset + Long.BYTES, LITTLE_ENDIAN);
         final Lineage state = statesByDigest.get(digest);
-        Violation.check(0 == digest || null != state && witnessesOf(index, state).cardinality() > size / 2,
+        Rule.check(0 == digest || null != state && witnessesOf(index, state).cardinality() > size / 2,
             "only the state of a majority is recorded", id, index);
         return new Finding(entry.index(), entry.term(), index, state, null);
     }
@@ -107,17 +108,17 @@ final class Chronicle
         committedPosition = finding.position;
         if (!finding.isResult())
         {
-            Violation.check(finding.index > result.index && null == failures.ceilingKey(finding.index),
+            Rule.check(finding.index > result.index && null == failures.ceilingKey(finding.index),
                 "no failure is recorded for an entry that is decided", id, finding.index);
             failures.put(finding.index, finding);
         }
         else if (null != finding.state)
         {
-            Violation.check(isRewritten || finding.state.at(result.index).isSame(result.state),
+            Rule.check(isRewritten || finding.state.at(result.index).isSame(result.state),
                 "a result continues the result before it", id, finding.index);
             for (final Finding failure : failures.tailMap(isRewritten ? 0 : result.index).values())
             {
-                Violation.check(!finding.state.hasAny(failure.index, failure.calls),
+                Rule.check(!finding.state.hasAny(failure.index, failure.calls),
                     "no result contains a call that has failed", id, failure.index);
             }
             result = finding;

@@ -147,7 +147,7 @@ final class ClientHost
         private void listen()
         {
             final String address = "user" + user.number + "-" + ++addressCount + ":4000";
-            station = new Station(ClientNetwork.channelOf(address), ClientHost.this, 0, user::wakeAt);
+            station = new Station(SimAddresses.channelOf(address), ClientHost.this, 0, user::wakeAt);
             station.isMoved = isDriverLost;
             world.clientNetwork().listen(station);
         }

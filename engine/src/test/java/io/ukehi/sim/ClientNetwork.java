@@ -1,11 +1,9 @@
 package io.ukehi.sim;
 
 import io.ukehi.internal.connection.TermLengths;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /**
  * The network between clients and members: who listens where, and how the {@link Pipe}s between them behave.
@@ -34,30 +32,14 @@ final class ClientNetwork
         this.world = world;
         this.settings = world.settings();
         this.random = random;
-        staleNs = random.between(10 * SimSettings.MS, 3_000 * SimSettings.MS);
+        staleNs = random.between(10 * SimClock.MS, 3_000 * SimClock.MS);
         datagramLength = settings.bursts.widen(random.between(128, 1376), 32);
         bufferLength = settings.bursts.widen(
             random.between(256, 256 + random.nextInt(random.nextBoolean() ? 2_000 : 64_000)), 100);
         final int least = 256 << random.nextInt(4);
         terms = new TermLengths(
             least, least * (TermLengths.LONG / TermLengths.SHORT),
-            random.between(SimSettings.MS, 30 * SimSettings.MS));
-    }
-
-    /** {@code ID=HOST:PORT} of members, as in a client's settings. */
-    static String endpoints(final int... ids)
-    {
-        return Arrays.stream(ids).mapToObj(id -> id + "=" + addressOf(id)).collect(Collectors.joining(","));
-    }
-
-    static String addressOf(final int id)
-    {
-        return "node" + id + ":9101";
-    }
-
-    static String channelOf(final String address)
-    {
-        return "aeron:udp?endpoint=" + address;
+            random.between(SimClock.MS, 30 * SimClock.MS));
     }
 
     void listen(final Station station)

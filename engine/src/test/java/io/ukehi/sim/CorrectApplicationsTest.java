@@ -103,7 +103,7 @@ class CorrectApplicationsTest
     @CsvSource({"0, false", "0, true", "3600000, false", "5, false"})
     void shouldPassWithoutQueriesAndWithTimersThatNeverEnd(final long periodMs, final boolean isAsked)
     {
-        final Ticker ticker = new Ticker(periodMs * SimSettings.MS, isAsked);
+        final Ticker ticker = new Ticker(periodMs * SimClock.MS, isAsked);
         assertDoesNotThrow(() -> Simulate.check(ticker, 1, Long.getLong("ukehi.sim.seeds", 6), 2000));
     }
 }

@@ -89,11 +89,11 @@ final class CountedMemory
     /** @param clientCount of those that are connected. */
     void check(final int clientCount)
     {
-        Violation.check(world.isHealed() || mappedLength() <= streams.limit(),
+        Rule.check(world.isHealed() || mappedLength() <= streams.limit(),
             "the streams of clients stay within the budget", station.nodeId, streams.limit());
-        Violation.check(Math.max(requestPool.heldLength(), replyPool.heldLength()) <= poolLength,
+        Rule.check(Math.max(requestPool.heldLength(), replyPool.heldLength()) <= poolLength,
             "long messages stay within the budget", station.nodeId, poolLength);
-        Violation.check(clientCount > 0 || 0 == replyPool.lentLength(),
+        Rule.check(clientCount > 0 || 0 == replyPool.lentLength(),
             "a client that has gone takes no memory", station.nodeId, replyPool.lentLength());
     }
 }

@@ -19,7 +19,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 /** A member of {@link Disasters}, with an archiver. */
 final class DisasterMember extends SteppedMember
 {
-    private static final ArchivePolicy KEEP_ALL = new ArchivePolicy(0, 0, 1L << 30, RebootSettings.SEGMENT);
+    private static final ArchivePolicy KEEP_ALL = new ArchivePolicy(0, 0, 1L << 30, SmallStorage.SEGMENT);
 
     StateMachine machine;
 
@@ -62,13 +62,13 @@ final class DisasterMember extends SteppedMember
     @Override
     LogConfig logConfig()
     {
-        return RebootSettings.logConfig();
+        return SmallStorage.logConfig();
     }
 
     @Override
     SnapshotConfig snapshotConfig()
     {
-        return RebootSettings.SNAPSHOTS;
+        return SmallStorage.SNAPSHOTS;
     }
 
     @Override

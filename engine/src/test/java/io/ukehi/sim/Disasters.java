@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
  */
 final class Disasters extends SteppedCluster<DisasterMember>
 {
-    static final long STEP_NS = 50 * SimSettings.MS;
+    static final long STEP_NS = 50 * SimClock.MS;
 
     private static final int SECOND_STEPS = 20;
     private static final int PATIENCE_STEPS = 2_000;
@@ -171,7 +171,7 @@ final class Disasters extends SteppedCluster<DisasterMember>
     private TermClock operatorsClock()
     {
         final long errorMs = random.between(-MAX_CLOCK_ERROR_MS, MAX_CLOCK_ERROR_MS);
-        return new TermClock(() -> timeNs() / SimSettings.MS + errorMs, ms -> pass(1), this::say);
+        return new TermClock(() -> timeNs() / SimClock.MS + errorMs, ms -> pass(1), this::say);
     }
 
     private void carryOutProcedure() throws IOException

@@ -14,7 +14,7 @@ final class ElapsedTime
      * What a new leader may be ahead of the entry before its own: the leader that stamped it was late by what messages
      * and stalls had taken, and its time may not have reached the others.
      */
-    private static final long MAX_LEAP_NS = 100 * SimSettings.MS;
+    private static final long MAX_LEAP_NS = 100 * SimClock.MS;
 
     /** Time approaches the wall clock by this part of what elapses. */
     private static final int SLEW_PER_MILLION = 1_000;
@@ -48,7 +48,7 @@ final class ElapsedTime
         final long worldNs)
     {
         final long beforeNs = stampedNs.get(beforeDigest);
-        if (MISSING != beforeNs && isNew && stepNs > worldNs - beforeNs + SimSettings.MS)
+        if (MISSING != beforeNs && isNew && stepNs > worldNs - beforeNs + SimClock.MS)
         {
             leapedNs = worldNs;
         }
@@ -56,7 +56,7 @@ final class ElapsedTime
         {
             final long elapsedNs = worldNs - beforeNs;
             final long toleranceNs = elapsedNs / 1_000_000 * (driftPerMillion + SLEW_PER_MILLION) + MAX_LEAP_NS;
-            Violation.check(stepNs <= elapsedNs + toleranceNs,
+            Rule.check(stepNs <= elapsedNs + toleranceNs,
                 "replicated time does not run ahead of elapsed time", node, stepNs - elapsedNs);
         }
         stampedNs.put(digest, worldNs);

@@ -48,7 +48,8 @@ import java.util.stream.IntStream;
 final class FinalCheck extends SteppedCluster<FinalCheck.Member>
 {
     private static final int PATIENCE_STEPS = 20_000;
-    private static final int MAX_REPLY_LENGTH = LongReplies.MAX_LENGTH;
+    /** The longest reply that the state machine of any simulation may give. */
+    static final int MAX_REPLY_LENGTH = 20_000;
     private static final ArchivePolicy KEEP_ALL = new ArchivePolicy(0, 0, 1L << 30, 64 * 1024);
 
     /** The program that the cluster runs. */
@@ -94,7 +95,7 @@ final class FinalCheck extends SteppedCluster<FinalCheck.Member>
         final SnapshotConfig snapshotConfig,
         final long capacity)
     {
-        super(seed, 14, 25 * SimSettings.MS);
+        super(seed, 14, 25 * SimClock.MS);
         this.program = program;
         this.logConfig = logConfig;
         this.snapshotConfig = snapshotConfig;
@@ -210,7 +211,7 @@ final class FinalCheck extends SteppedCluster<FinalCheck.Member>
         for (final Member member : members)
         {
             member.hasRunChanged = false;
-            Violation.check(state == member.state.getAsLong() && kept.equals(keptBy(member.replica)),
+            Rule.check(state == member.state.getAsLong() && kept.equals(keptBy(member.replica)),
                 "the final check: the state is the same after " + step, member.id, endIndex);
         }
         say("all members have the state after " + step);
@@ -225,7 +226,7 @@ final class FinalCheck extends SteppedCluster<FinalCheck.Member>
         final long before = state;
         hasChanged = true;
         compare("a command");
-        Violation.check(before != state, "the final check: the restored cluster applies a command", 0, endIndex);
+        Rule.check(before != state, "the final check: the restored cluster applies a command", 0, endIndex);
     }
 
     private boolean isLevel()
@@ -340,7 +341,7 @@ final class FinalCheck extends SteppedCluster<FinalCheck.Member>
         {
             return new ReplicaLimits(MAX_REPLY_LENGTH).withApplyLimit(256).withPendingLimit(64).withSessions(SESSIONS)
                 .withReadQueueLength(1024).withPendingLength(1024)
-                .with(CheckPolicy.every(1000 * SimSettings.MS));
+                .with(CheckPolicy.every(1000 * SimClock.MS));
         }
 
         @Override
@@ -379,7 +380,7 @@ final class FinalCheck extends SteppedCluster<FinalCheck.Member>
             {
                 hasRunChanged = true;
                 hasChanged = true;
-                Violation.check(replica.snapshotIndex() > endIndex || FinalCheck.this.state == state.getAsLong(),
+                Rule.check(replica.snapshotIndex() > endIndex || FinalCheck.this.state == state.getAsLong(),
                     "the final check: the state is the same until the next event", id, index);
             }
         }

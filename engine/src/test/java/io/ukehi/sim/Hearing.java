@@ -62,7 +62,7 @@ final class Hearing
     /** Section 5.1: an answer with a higher term makes the node follow into that term. */
     private void onTerm(final long term)
     {
-        Violation.check(raft.term() >= term, "a higher term in an answer is obeyed", node.id(), term);
+        Rule.check(raft.term() >= term, "a higher term in an answer is obeyed", node.id(), term);
     }
 
     /** Only what is new shows that the leader is alive. */

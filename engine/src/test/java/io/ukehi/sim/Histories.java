@@ -24,19 +24,19 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class Histories extends SteppedCluster<Histories.Member>
 {
-    static final long SECOND_NS = 1000 * SimSettings.MS;
+    static final long SECOND_NS = 1000 * SimClock.MS;
     static final long MIN_ERROR_NS = 5 * SECOND_NS;
     /** No run lasts so long, so retention may remove nothing. */
     private static final long RETENTION_NS = 3600 * SECOND_NS;
     private static final long YEAR_NS = 365 * 86_400 * SECOND_NS;
-    private static final long STEP_NS = 50 * SimSettings.MS;
+    private static final long STEP_NS = 50 * SimClock.MS;
     private static final int PATIENCE_STEPS = 2_000;
 
     final HistoryRules rules = new HistoryRules(this);
     final SimArchive archive = new SimArchive(random.split(0), rules);
 
     private final int size = random.nextBoolean() ? 1 : 3;
-    private final ArchivePolicy policy = new ArchivePolicy(RETENTION_NS, 0, 1L << 30, RebootSettings.SEGMENT);
+    private final ArchivePolicy policy = new ArchivePolicy(RETENTION_NS, 0, 1L << 30, SmallStorage.SEGMENT);
     private final UnsafeBuffer command = new UnsafeBuffer(new byte[CommandEntryDecoder.BLOCK_LENGTH + Integer.BYTES]);
     /** How far the members' clocks are ahead of the operator's. */
     private long errorNs;
@@ -216,13 +216,13 @@ final class Histories extends SteppedCluster<Histories.Member>
         @Override
         LogConfig logConfig()
         {
-            return RebootSettings.logConfig().hasPeers(size > 1);
+            return SmallStorage.logConfig().hasPeers(size > 1);
         }
 
         @Override
         SnapshotConfig snapshotConfig()
         {
-            return RebootSettings.SNAPSHOTS;
+            return SmallStorage.SNAPSHOTS;
         }
 
         @Override

@@ -40,7 +40,7 @@ final class HistoryRules implements SimArchive.Witness
 {
     private static final int QUESTIONS = 12;
     /** The log records the clocks to a tenth of a second. Simulated messages take up to a step. */
-    private static final long TOLERANCE_NS = 200 * SimSettings.MS;
+    private static final long TOLERANCE_NS = 200 * SimClock.MS;
     /** A longer error of the clocks gives entries times that no run reaches. */
     private static final long MAX_OVERLAP_NS = 60 * Histories.SECOND_NS;
 

@@ -84,7 +84,7 @@ final class KvDialect implements Dialect
             return KvStatus.NOT_FOUND;
         }
         final long id = new UnsafeBuffer(found).getLong(0, LITTLE_ENDIAN);
-        Violation.check(Arrays.equals(value(id), found), "a value is as it was written", 0, id);
+        Rule.check(Arrays.equals(value(id), found), "a value is as it was written", 0, id);
         return KvStatus.OK | id << 8;
     }
 
@@ -117,13 +117,13 @@ final class KvDialect implements Dialect
     @Override
     public long read(final int nodeId, final DirectBuffer reply, final int offset, final int length)
     {
-        Violation.check(decoder.wrap(reply, offset, length), "a reply that can be read", nodeId, length);
+        Rule.check(decoder.wrap(reply, offset, length), "a reply that can be read", nodeId, length);
         if (0 == decoder.valueLength())
         {
             return decoder.status();
         }
         final long result = reply.getLong(decoder.valueOffset(), LITTLE_ENDIAN);
-        Violation.check(decoder.valueLength() == valueLength(result) && (decoder.valueLength() == 8 ||
+        Rule.check(decoder.valueLength() == valueLength(result) && (decoder.valueLength() == 8 ||
             reply.getByte(decoder.valueOffset() + decoder.valueLength() - 1) == (byte)result),
             "a value is as it was written", nodeId, result);
         return decoder.status() | result << 8;

@@ -20,7 +20,7 @@ final class LastChecks
     private static final int LONG_COMMANDS = 3;
 
     /** A user may rest several times, wait for a timeout, and wait for the sessions of others to expire. */
-    private static final long USERS_TIMEOUT_NS = 120_000 * SimSettings.MS;
+    private static final long USERS_TIMEOUT_NS = 120_000 * SimClock.MS;
 
     private final World world;
     private final SimSettings settings;
@@ -46,12 +46,12 @@ final class LastChecks
         {
             world.step();
         }
-        Violation.check(
+        Rule.check(
             world.invariants().committedIndex() == committed, "a group that has halted commits nothing", 0, committed);
-        Violation.check(null == world.leader(), "a group of which a majority is in doubt has no leader", 0, committed);
+        Rule.check(null == world.leader(), "a group of which a majority is in doubt has no leader", 0, committed);
         for (final SimNode node : world.nodes())
         {
-            Violation.check(node.isUp(), "a node in doubt waits, and does not end", node.id(), 0);
+            Rule.check(node.isUp(), "a node in doubt waits, and does not end", node.id(), 0);
         }
     }
 
@@ -95,7 +95,7 @@ final class LastChecks
     {
         // A node may have to apply all of its log once more, an entry in each of its cycles.
         final long entryNs =
-            10 * SimSettings.MS + 4 * settings.cycleDelayNs + settings.idleNs / 4 + 2 * settings.farNs;
+            10 * SimClock.MS + 4 * settings.cycleDelayNs + settings.idleNs / 4 + 2 * settings.farNs;
         final int elections = settings.isChanging ? 120 : 60;
         return elections * (settings.electionMaxNs + 4 * settings.farNs) +
             4 * settings.requestTimeoutNs + (1 + world.invariants().committedIndex()) * entryNs + USERS_TIMEOUT_NS;

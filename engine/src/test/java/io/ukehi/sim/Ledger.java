@@ -37,7 +37,7 @@ final class Ledger extends TableMachine
     {
         default void check(final boolean isSo, final String rule, final long index)
         {
-            Violation.check(isSo, rule, 0, index);
+            Rule.check(isSo, rule, 0, index);
         }
 
         default void onCall(final long index, final int call)

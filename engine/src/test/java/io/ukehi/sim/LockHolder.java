@@ -43,7 +43,7 @@ final class LockHolder
         this.program = program;
         this.world = program.world;
         this.all = all;
-        leaseNs = program.random.between(200 * SimSettings.MS, 3 * world.settings().sessionLimits.timeoutNs());
+        leaseNs = program.random.between(200 * SimClock.MS, 3 * world.settings().sessionLimits.timeoutNs());
         hasLease = program.random.nextInt(3) > 0;
     }
 

@@ -65,7 +65,7 @@ final class LongCommands
     /** A leader may lose office over the first of them. The next one has the others apply them at the same time. */
     void check()
     {
-        Violation.check(leaders - leadersBefore <= 1,
+        Rule.check(leaders - leadersBefore <= 1,
             "commands that take long on every member change the leader at most once", 0, firstIndex);
     }
 }

@@ -13,7 +13,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class LongReplies extends WrappedMachine
 {
-    static final int MAX_LENGTH = 20_000;
+    static final int MAX_LENGTH = FinalCheck.MAX_REPLY_LENGTH;
 
     /** No command of the store begins with it. */
     private static final long MARK = -2;
@@ -72,7 +72,7 @@ final class LongReplies extends WrappedMachine
     {
         final RunningMember node = world.nodeEvents().acting();
         final long keptBytes = SenderNames.keptBytes(node.replica().sessions());
-        Violation.check(keptBytes < world.members().agreedAt(index).replyLimit(),
+        Rule.check(keptBytes < world.members().agreedAt(index).replyLimit(),
             "no command is applied beyond the agreed limit of kept replies", node.id(), keptBytes);
     }
 

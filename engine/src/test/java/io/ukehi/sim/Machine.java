@@ -39,7 +39,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class Machine
 {
-    static final long MS = SimSettings.MS;
+    static final long MS = SimClock.MS;
     static final long ELECTION_MIN_NS = 100 * MS;
     static final long ELECTION_MAX_NS = 200 * MS;
     static final long INTRODUCTION_NS = 40 * MS;
@@ -368,7 +368,7 @@ final class Machine
             final int offset,
             final int length)
         {
-            Violation.check(QueryCode.ANSWERED != code || index >= leastIndex,
+            Rule.check(QueryCode.ANSWERED != code || index >= leastIndex,
                 "a read shows all that was acknowledged before it", address, leastIndex);
         }
 

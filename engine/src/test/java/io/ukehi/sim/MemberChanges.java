@@ -59,7 +59,7 @@ final class MemberChanges
         {
             return;
         }
-        Violation.check(isOwnCommitted || target.equals(before),
+        Rule.check(isOwnCommitted || target.equals(before),
             "members change once an entry of the leader's term is committed", leader.id(), raft.commitIndex());
         world.hit(FaultKind.MEMBERS_CHANGED);
         if (!target.isVoter(leader.id()))
@@ -188,7 +188,7 @@ final class MemberChanges
         {
             checked[slot] = members;
             checkedAgainst[slot] = told;
-            Violation.check(null == told || members.equals(told),
+            Rule.check(null == told || members.equals(told),
                 "the members are those of the newest configuration in the log", node.id(), node.log().lastIndex());
         }
         checkSnapshot(node);
@@ -201,7 +201,7 @@ final class MemberChanges
         if (index > 0 && index != checkedSnapshots[node.id() - 1])
         {
             checkedSnapshots[node.id() - 1] = index;
-            Violation.check(node.snapshotMembers().equals(before(node, index + 1)),
+            Rule.check(node.snapshotMembers().equals(before(node, index + 1)),
                 "a snapshot tells of the members at its last entry", node.id(), index);
         }
     }
@@ -220,7 +220,7 @@ final class MemberChanges
     /** A configuration is in force at a node. */
     void onInForce(final SimNode node, final Configuration configuration, final long index)
     {
-        Violation.check(!configuration.isVoter(NOBODY), "who never catches up does not vote", node.id(), index);
+        Rule.check(!configuration.isVoter(NOBODY), "who never catches up does not vote", node.id(), index);
         if (configuration.isJoint() && node.isLeader())
         {
             world.faults().plots().onJoint(node, configuration);
@@ -237,7 +237,7 @@ final class MemberChanges
     /** A change has ended. */
     void onEnded(final SimNode leader, final Configuration target, final ReconfigurationOutcome outcome)
     {
-        Violation.check(ReconfigurationOutcome.DONE != outcome || isSame(leader.raft().configuration(), target),
+        Rule.check(ReconfigurationOutcome.DONE != outcome || isSame(leader.raft().configuration(), target),
             "a change that is done leads to its target", leader.id(), leader.raft().configurationIndex());
     }
 }

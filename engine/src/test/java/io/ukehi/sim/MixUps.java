@@ -34,7 +34,7 @@ final class MixUps implements Simulation
     static final int ACTS = 20;
 
     static final int MAX_MEMBERS = 5;
-    private static final long STEP_NS = 2 * SimSettings.MS;
+    private static final long STEP_NS = 2 * SimClock.MS;
     private static final long TIMEOUT_NS = 40 * Machine.ELECTION_MAX_NS;
 
     private record Message(long dueNs, long order, int from, int to, byte[] bytes)
@@ -63,7 +63,7 @@ final class MixUps implements Simulation
     private final int size;
     /** How many candidates have won a term without entries that a later term had acknowledged already. */
     int lateLeaderCount;
-    private long timeNs = SimSettings.MS;
+    private long timeNs = SimClock.MS;
     private long order;
     private long value;
     private long digest;
@@ -126,7 +126,7 @@ final class MixUps implements Simulation
             pass(Machine.BOOTSTRAP_NS + TIMEOUT_NS);
             if (!isStruck && isEqualLists)
             {
-                Violation.check(machines.stream().anyMatch(Machine::isLeader),
+                Rule.check(machines.stream().anyMatch(Machine::isLeader),
                     "members that have lost nothing elect a leader", 0, timeNs);
             }
         }
@@ -191,7 +191,7 @@ final class MixUps implements Simulation
         catch (final StorageException ex)
         {
             // Refused, as a group of one is that has lost its log: its operator begins anew.
-            Violation.check(isStruck, "a directory that nobody has touched can be used: " + ex.getMessage(),
+            Rule.check(isStruck, "a directory that nobody has touched can be used: " + ex.getMessage(),
                 machine.address, 0);
             machine.disk = new SimDisk();
             machine.start();
@@ -246,7 +246,7 @@ final class MixUps implements Simulation
             unnoticed = null;
             return;
         }
-        Violation.check(machines.stream().noneMatch(other -> other != copy && other.hasAccepted(copy)),
+        Rule.check(machines.stream().noneMatch(other -> other != copy && other.hasAccepted(copy)),
             "an older copy is in doubt before a member accepts it", copy.address, copy.runNumber());
     }
 
@@ -259,7 +259,7 @@ final class MixUps implements Simulation
         }
         catch (final ClaimedMemberException expected)
         {
-            Violation.check(isStruck, "nobody claims the id of a member whose directory was never copied",
+            Rule.check(isStruck, "nobody claims the id of a member whose directory was never copied",
                 machine.address, 0);
             machine.kill();
             restored.remove(machine);
@@ -270,7 +270,7 @@ final class MixUps implements Simulation
     void send(final int from, final int to, final byte[] bytes)
     {
         digest = SimRandom.mix(digest ^ timeNs) + (bytes.length * 31L + from) * 31 + to;
-        messages.add(new Message(timeNs + random.nextLong(5 * SimSettings.MS), order++, from, to, bytes));
+        messages.add(new Message(timeNs + random.nextLong(5 * SimClock.MS), order++, from, to, bytes));
     }
 
     /**
@@ -310,7 +310,7 @@ final class MixUps implements Simulation
         {
             pass(Machine.ELECTION_MIN_NS);
         }
-        Violation.check(isLost || forgetful.isSure(), "an older copy votes again when all members are up",
+        Rule.check(isLost || forgetful.isSure(), "an older copy votes again when all members are up",
             forgetful.address, timeNs);
     }
 
@@ -355,7 +355,7 @@ final class MixUps implements Simulation
 
     private void tell(final String what, final Machine machine)
     {
-        story.append("\n  ").append(timeNs / SimSettings.MS).append(" ms ").append(what).append(": ").append(machine);
+        story.append("\n  ").append(timeNs / SimClock.MS).append(" ms ").append(what).append(": ").append(machine);
     }
 
     private void lose(final Machine machine)
@@ -427,12 +427,12 @@ final class MixUps implements Simulation
             return;
         }
         final Machine before = leaders.computeIfAbsent(identity, id -> new HashMap<>()).putIfAbsent(term, machine);
-        Violation.check(null == before || before == machine, "a term of a cluster has one leader",
+        Rule.check(null == before || before == machine, "a term of a cluster has one leader",
             machine.address, term);
         // A suspended candidate may get its last vote after a later term has begun. It commits nothing, and the rules
         // for entries and reads check that.
         final long least = acknowledgedUpTo(identity, term);
-        Violation.check(machine.replica().log().lastIndex() >= least,
+        Rule.check(machine.replica().log().lastIndex() >= least,
             "a leader has all that its cluster has acknowledged", machine.address, least);
         lateLeaderCount += machine.replica().log().lastIndex() < acknowledgedUpTo(identity, Long.MAX_VALUE) ? 1 : 0;
     }
@@ -451,9 +451,9 @@ final class MixUps implements Simulation
     void onCommitted(final Machine machine, final long index, final long command, final boolean isAcknowledged)
     {
         final long identity = machine.replica().raft().clusterIdentity();
-        Violation.check(0 != identity, "what is committed belongs to a cluster", machine.address, index);
+        Rule.check(0 != identity, "what is committed belongs to a cluster", machine.address, index);
         final Long before = committed.computeIfAbsent(identity, id -> new HashMap<>()).putIfAbsent(index, command);
-        Violation.check(null == before || before == command, "an entry is the same for all members of a cluster",
+        Rule.check(null == before || before == command, "an entry is the same for all members of a cluster",
             machine.address, index);
         if (isAcknowledged)
         {
@@ -473,11 +473,11 @@ final class MixUps implements Simulation
         for (int id = 1; id < leader.settings.length; id++)
         {
             final Machine other = leader.settings[id] > 0 ? machines.get(leader.settings[id] - 1) : leader;
-            Violation.check(other == leader || !other.isUp() || other.runNs > sinceNs || leader.runNs > sinceNs ||
+            Rule.check(other == leader || !other.isUp() || other.runNs > sinceNs || leader.runNs > sinceNs ||
                 0 == other.replica().raft().clusterIdentity() ||
                 other.replica().raft().clusterIdentity() == leader.replica().raft().clusterIdentity(),
                 "no cluster begins beside a member of another", leader.address, other.address);
-            Violation.check(hasWaited || other.isUp() || other.endNs >= leader.runNs,
+            Rule.check(hasWaited || other.isUp() || other.endNs >= leader.runNs,
                 "a new cluster waits for silent members", leader.address, other.address);
         }
     }
@@ -490,7 +490,7 @@ final class MixUps implements Simulation
     @Override
     public String describe()
     {
-        final StringBuilder text = new StringBuilder("at ").append(timeNs / SimSettings.MS).append(" ms");
+        final StringBuilder text = new StringBuilder("at ").append(timeNs / SimClock.MS).append(" ms");
         machines.forEach(machine -> text.append("\n  ").append(machine));
         return text.append("\nwhat happened:").append(story).toString();
     }

@@ -140,7 +140,7 @@ final class NodeEvents
                 wantFlush(node, isFlushDue ? flushDelayNs(node) : Math.max(flushDelayNs(node), settings.idleNs));
                 // A node that recovers, or has run out of time, does not wait.
                 final long busyNs = node.isRecovering() || node.replica().isShortOfTime() ?
-                    settings.cycleDelayNs + SimSettings.US : settings.idleNs / 4;
+                    settings.cycleDelayNs + SimClock.US : settings.idleNs / 4;
                 wantCycle(node, workCount > 0 ? busyNs : settings.idleNs);
             }
             default ->

@@ -37,7 +37,7 @@ final class NodeListener extends ClientReplies
     @Override
     public void onRoleChange(final Role role, final long term, final int leaderId)
     {
-        Violation.check(Role.PRE_CANDIDATE != role || node.hasListenedInVain(),
+        Rule.check(Role.PRE_CANDIDATE != role || node.hasListenedInVain(),
             "a node stands when it has listened in vain for a timeout, however long it stood still", node.id(), term);
         world.onRoleChange(node, role, term, leaderId);
         super.onRoleChange(role, term, leaderId);
@@ -45,7 +45,7 @@ final class NodeListener extends ClientReplies
         for (int i = 0; Role.LEADER == role && i < sessions.count(); i++)
         {
             // A client would hide this: it closes a session whose command gets no reply.
-            Violation.check(sessions.at(i).nextToPropose(term) == sessions.at(i).lastSequence() + 1,
+            Rule.check(sessions.at(i).nextToPropose(term) == sessions.at(i).lastSequence() + 1,
                 "a new leader takes the next command of each session", node.id(), sessions.at(i).id());
         }
     }
@@ -109,7 +109,7 @@ final class NodeListener extends ClientReplies
     @Override
     public void onFailed(final long sessionId, final long correlationId, final long index)
     {
-        Violation.check(!world.dialect().isKeyValue() || world.workload().isDoomed((int)correlationId),
+        Rule.check(!world.dialect().isKeyValue() || world.workload().isDoomed((int)correlationId),
             "only a command that throws is called failed", node.id(), index);
         world.workload().onRejected(node, (int)correlationId);
     }
@@ -159,7 +159,7 @@ final class NodeListener extends ClientReplies
     @Override
     public void onSessionOpened(final long clientId, final SessionState session)
     {
-        Violation.check(null == session || clientId == session.clientId(), "a session is its client's", node.id(), 0);
+        Rule.check(null == session || clientId == session.clientId(), "a session is its client's", node.id(), 0);
         super.onSessionOpened(clientId, session);
     }
 

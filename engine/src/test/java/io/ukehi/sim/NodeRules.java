@@ -63,7 +63,7 @@ final class NodeRules
         final Raft raft = node.raft();
         if (node.isLeader())
         {
-            Violation.check(configurationTerm != raft.term() || configurationIndex == raft.configurationIndex() ||
+            Rule.check(configurationTerm != raft.term() || configurationIndex == raft.configurationIndex() ||
                 configurationIndex <= raft.commitIndex(),
                 "members change only after the last change is committed", node.id(), configurationIndex);
             configurationTerm = raft.term();
@@ -85,7 +85,7 @@ final class NodeRules
             heardOf = configuration;
             Arrays.fill(heardNs, listenedNs);
         }
-        Violation.check(hearsMajorityOf(configuration.voters(), listenedNs) &&
+        Rule.check(hearsMajorityOf(configuration.voters(), listenedNs) &&
             (!configuration.isJoint() || hearsMajorityOf(configuration.oldVoters(), listenedNs)),
             "a leader that hears no majority steps down", node.id(), heardTerm);
     }
@@ -103,7 +103,7 @@ final class NodeRules
             transferSinceNs = nowNs;
         }
         // Another one may have begun in the cycle in which the first was given up.
-        Violation.check(0 == transferTerm || nowNs - transferSinceNs <= 2 * timeoutNs(),
+        Rule.check(0 == transferTerm || nowNs - transferSinceNs <= 2 * timeoutNs(),
             "a transfer of leadership ends or is given up", node.id(), transferTerm);
     }
 
@@ -134,17 +134,17 @@ final class NodeRules
     void checkApplied(final Replica replica)
     {
         final long installed = replica.raft().snapshots().installedIndex();
-        Violation.check(installed == installedIndex || committedIndex < installed,
+        Rule.check(installed == installedIndex || committedIndex < installed,
             "a snapshot is installed only if it is of more than is committed here", node.id(), committedIndex);
         final long applied = replica.appliedIndex();
-        Violation.check(!replica.checks().isWrong() && !replica.checks().isDisputed() &&
+        Rule.check(!replica.checks().isWrong() && !replica.checks().isDisputed() &&
             0 == replica.checks().stateDifferenceCount() + replica.checks().replyDifferenceCount(),
             "checks find no difference between equal builds", node.id(), applied);
         if (applied != appliedIndex)
         {
-            Violation.check(applied > appliedIndex, "a state never goes back", node.id(), applied);
+            Rule.check(applied > appliedIndex, "a state never goes back", node.id(), applied);
             appliedIndex = applied;
-            Violation.check(
+            Rule.check(
                 applied <= replica.raft().commitIndex(), "applied never exceeds commit", node.id(), applied);
             if (!replica.isBetweenTimers() && !replica.decider().isBeginning())
             {
@@ -157,7 +157,7 @@ final class NodeRules
     void checkRecovered(final long index)
     {
         final boolean isHeld = index >= node.log().firstIndex() && index <= node.log().lastIndex();
-        Violation.check(index <= node.world().invariants().committedIndex() &&
+        Rule.check(index <= node.world().invariants().committedIndex() &&
             (!isHeld || node.digestAt(index) == node.world().invariants().committedDigestAt(index)),
             "what is recovered as committed was committed", node.id(), index);
     }

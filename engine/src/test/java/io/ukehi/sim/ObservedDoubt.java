@@ -32,7 +32,7 @@ final class ObservedDoubt implements DoubtStore
         store = found;
         isDoubtful = NO_DOUBT != store.doubtfulTo();
         isWriting = false;
-        Violation.check(store.doubtfulTo() >= lostTo, "a doubt is kept until it is healed", node.id(), lostTo);
+        Rule.check(store.doubtfulTo() >= lostTo, "a doubt is kept until it is healed", node.id(), lostTo);
     }
 
     void detach()
@@ -53,7 +53,7 @@ final class ObservedDoubt implements DoubtStore
             lostDigests = Arrays.copyOf(lostDigests, digests.length);
         }
         System.arraycopy(digests, 0, lostDigests, 0, digests.length);
-        Violation.check(store.doubtfulTo() >= index, "what was durable is there after a restart, or in doubt",
+        Rule.check(store.doubtfulTo() >= index, "what was durable is there after a restart, or in doubt",
             node.id(), index);
         if (!store.isNew())
         {

@@ -22,7 +22,7 @@ final class ObservedHardState implements HardStateStore
     {
         final boolean isLast = recovered.term() == term && recovered.votedFor() == votedFor;
         final boolean isAttempt = recovered.term() == attemptedTerm && recovered.votedFor() == attemptedVote;
-        Violation.check(isLast || isAttempt, "term and vote are there after a restart", node.id(), recovered.term());
+        Rule.check(isLast || isAttempt, "term and vote are there after a restart", node.id(), recovered.term());
         store = recovered;
         term = recovered.term();
         votedFor = recovered.votedFor();

@@ -83,7 +83,7 @@ final class ObservedLog implements RaftLog
         }
         else
         {
-            Violation.check(before[promised] == digests[promised],
+            Rule.check(before[promised] == digests[promised],
                 "what was durable is the same after a restart", node.id(), promised);
         }
         // A digest stands for all entries before it too.
@@ -92,7 +92,7 @@ final class ObservedLog implements RaftLog
         final boolean isAttempt = last < attempted.length && attempted[last] == digests[last];
         final boolean isOld = null != node.recovery().fault() && removed.contains(digests[last]);
         final boolean isLost = node.doubt().wasLost(last, digests[last]);
-        Violation.check(isPrefix || isBack || isReplaced || isAttempt || isOld || isLost,
+        Rule.check(isPrefix || isBack || isReplaced || isAttempt || isOld || isLost,
             "what was in the log is the same after a restart", node.id(), last);
         attempted = NONE;
         truncatingFrom = Long.MAX_VALUE;
@@ -159,7 +159,7 @@ final class ObservedLog implements RaftLog
             log.read(index, to, Integer.MAX_VALUE, cursor);
             while (cursor.next())
             {
-                Violation.check(cursor.index() == index, "the entry that was asked for", node.id(), index);
+                Rule.check(cursor.index() == index, "the entry that was asked for", node.id(), index);
                 final int i = (int)index;
                 final int frameOffset = cursor.payloadOffset() - EntryFrame.HEADER_LENGTH;
                 final long crc = EntryFrame.crc(cursor.buffer(), frameOffset);
@@ -267,8 +267,8 @@ final class ObservedLog implements RaftLog
         final long index = log.append(type, term, token, clusterTimeNs, run);
         if (index > 0)
         {
-            Violation.check(index == lastIndex + 1, "entries follow one another", node.id(), index);
-            Violation.check(
+            Rule.check(index == lastIndex + 1, "entries follow one another", node.id(), index);
+            Rule.check(
                 index + run.count() - 1 == log.lastIndex(), "a run is limited to what was appended", node.id(), index);
             collect(index, log.lastIndex());
             if (terms[(int)index - 1] != term)
@@ -358,7 +358,7 @@ final class ObservedLog implements RaftLog
         truncatingFrom = Long.MAX_VALUE;
         forgetConfigurations(index);
         lastIndex = index - 1;
-        Violation.check(log.lastIndex() == lastIndex, "a truncation removes what it says", node.id(), index);
+        Rule.check(log.lastIndex() == lastIndex, "a truncation removes what it says", node.id(), index);
     }
 
     @Override
@@ -394,7 +394,7 @@ final class ObservedLog implements RaftLog
     @Override
     public long purgeTo(final long index)
     {
-        Violation.check(index <= node.snapshotIndex() + 1,
+        Rule.check(index <= node.snapshotIndex() + 1,
             "the log is given up only below a durable snapshot", node.id(), index);
         final long purgedTo = log.purgeTo(index);
         node.world().faults().onPurged();
@@ -411,7 +411,7 @@ final class ObservedLog implements RaftLog
     public void resetTo(
         final long index, final long term, final long token, final long timeNs, final int frameCrc)
     {
-        Violation.check(termAt(index) != term, "a log that holds a snapshot's last entry is kept", node.id(), index);
+        Rule.check(termAt(index) != term, "a log that holds a snapshot's last entry is kept", node.id(), index);
         // The snapshot is durable: if the process dies on the way, the next one begins with it all the same.
         replacedBy = index;
         lastIndex = index;

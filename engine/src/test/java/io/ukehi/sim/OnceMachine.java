@@ -49,11 +49,11 @@ final class OnceMachine extends WrappedMachine
 
         final RunningMember node = world.nodeEvents().acting();
         final long index = header.index();
-        Violation.check(Arrays.equals(call.command, Calls.bytes(buffer, offset, length)),
+        Rule.check(Arrays.equals(call.command, Calls.bytes(buffer, offset, length)),
             "the state machine gets a command without its key or number", node.id(), index);
-        Violation.check(index <= call.finalIndex && (0 == call.index || index == call.index),
+        Rule.check(index <= call.finalIndex && (0 == call.index || index == call.index),
             "a command is applied once, and not if it was rejected", node.id(), index);
-        Violation.check(0 == call.keySessionId || header.sessionId() == call.keySessionId,
+        Rule.check(0 == call.keySessionId || header.sessionId() == call.keySessionId,
             "a command with a key ends with its session, and so cannot outlive the bar of its key", node.id(), index);
         if (0 == call.index)
         {

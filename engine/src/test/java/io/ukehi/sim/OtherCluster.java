@@ -48,7 +48,7 @@ final class OtherCluster implements StateMachine
     {
         this.world = world;
         this.placeId = placeId;
-        final String channel = ClientNetwork.channelOf(ClientNetwork.addressOf(placeId));
+        final String channel = SimAddresses.channelOf(SimAddresses.addressOf(placeId));
         frontend = new SimFrontend(world, memberId, new Station(channel, null, 0, this::wake), random);
         final RaftConfig config = new RaftConfig(memberId);
         config.configuration = Configuration.ofVoters(memberId);
@@ -78,13 +78,13 @@ final class OtherCluster implements StateMachine
             new ReplicaLimits(64), replies);
         replica.start();
         frontend.serve(replica);
-        frontend.frontend.onMembers(1_000_000, memberId + "=" + ClientNetwork.addressOf(placeId));
+        frontend.frontend.onMembers(1_000_000, memberId + "=" + SimAddresses.addressOf(placeId));
         // It has been running for long.
         for (long seconds = 100; seconds > 0; seconds--)
         {
-            cycle(world.timeNs() - seconds * 1_000 * SimSettings.MS);
+            cycle(world.timeNs() - seconds * 1_000 * SimClock.MS);
         }
-        Violation.check(Role.LEADER == replica.raft().role() && isBegun == (0 != replica.raft().clusterIdentity()),
+        Rule.check(Role.LEADER == replica.raft().role() && isBegun == (0 != replica.raft().clusterIdentity()),
             "another cluster is ready for clients", memberId, replica.raft().clusterIdentity());
     }
 

@@ -22,9 +22,9 @@ import io.ukehi.statemachine.StateMachine;
 final class OverloadMember extends SteppedMember
 {
     /** As often as a node's helper thread does. */
-    private static final long REMINDER_NS = 25 * SimSettings.MS;
+    private static final long REMINDER_NS = 25 * SimClock.MS;
     /** Makes each member end its cycles at other places. */
-    private static final long SKEW_NS = 200 * SimSettings.US;
+    private static final long SKEW_NS = 200 * SimClock.US;
 
     /** The time that the duty cycle has reached, which is ahead of the cluster's while it works. */
     long clockNs;
@@ -38,7 +38,7 @@ final class OverloadMember extends SteppedMember
     {
         super(world, id, random);
         this.world = world;
-        port = new PerfectPort(world.ports, ClientNetwork.addressOf(id), random);
+        port = new PerfectPort(world.ports, SimAddresses.addressOf(id), random);
         // The clients have their turn after the members, whose next cycle has then begun.
         port.isBusy = () -> clockNs > world.timeNs() + world.stepNs;
     }
@@ -46,13 +46,13 @@ final class OverloadMember extends SteppedMember
     @Override
     LogConfig logConfig()
     {
-        return RebootSettings.logConfig();
+        return SmallStorage.logConfig();
     }
 
     @Override
     SnapshotConfig snapshotConfig()
     {
-        return RebootSettings.SNAPSHOTS;
+        return SmallStorage.SNAPSHOTS;
     }
 
     @Override
@@ -60,7 +60,7 @@ final class OverloadMember extends SteppedMember
     {
         final RaftConfig config = raftConfigOf(world.size);
         config.maxCommandLength = SimApplication.MAX_LENGTH;
-        config.maxAppendBytes = RebootSettings.SEGMENT / 2;
+        config.maxAppendBytes = SmallStorage.SEGMENT / 2;
         return config;
     }
 
@@ -74,7 +74,7 @@ final class OverloadMember extends SteppedMember
     ReplicaLimits limits()
     {
         return new ReplicaLimits(Long.BYTES).withReadQueueLength(64 * 1024)
-            .with(CheckPolicy.every(500 * SimSettings.MS));
+            .with(CheckPolicy.every(500 * SimClock.MS));
     }
 
     @Override
@@ -130,7 +130,7 @@ final class OverloadMember extends SteppedMember
     void beforeStart()
     {
         replica.timedBy(() -> clockNs, CycleBudget.quantumNs(raftConfig().heartbeatIntervalNs, 1) + id * SKEW_NS);
-        final ClientFrontendConfig config = new ClientFrontendConfig(SimFrontend.CLUSTER_ID, 0, id);
+        final ClientFrontendConfig config = new ClientFrontendConfig(SimAddresses.CLUSTER_ID, 0, id);
         config.terms = port.termLengths();
         frontend = new ClientFrontend(port, config, new DropCounters(), null);
         service = new ClientService(replica, () -> frontend, new BufferPool(Long.MAX_VALUE), null, () -> 0);

@@ -13,9 +13,9 @@ import java.util.concurrent.CompletableFuture;
 final class OverloadReader
 {
     /** A member that has read no cancellation for so long has ignored it. */
-    private static final long CANCEL_NS = 200 * SimSettings.MS;
+    private static final long CANCEL_NS = 200 * SimClock.MS;
     /** The answer is lost if a member was silent for longer. Aeron bears ten seconds, which would make long runs. */
-    private static final long STREAM_TIMEOUT_NS = 2_000 * SimSettings.MS;
+    private static final long STREAM_TIMEOUT_NS = 2_000 * SimClock.MS;
 
     private static final class Query
     {

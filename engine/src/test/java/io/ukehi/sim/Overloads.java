@@ -27,9 +27,9 @@ import java.util.stream.IntStream;
  */
 final class Overloads extends SteppedCluster<OverloadMember>
 {
-    private static final long STEP_NS = 2 * SimSettings.MS;
-    private static final long MAX_CALL_NS = 30 * SimSettings.MS;
-    private static final long SECOND_NS = 1_000 * SimSettings.MS;
+    private static final long STEP_NS = 2 * SimClock.MS;
+    private static final long MAX_CALL_NS = 30 * SimClock.MS;
+    private static final long SECOND_NS = 1_000 * SimClock.MS;
     private static final int SECOND_STEPS = (int)(SECOND_NS / STEP_NS);
     private static final int MAX_STEPS = 40 * SECOND_STEPS;
     private static final byte[] COMMAND = OverloadMachine.bytesOf(0);
@@ -148,8 +148,8 @@ final class Overloads extends SteppedCluster<OverloadMember>
     {
         final PerfectPort port = new PerfectPort(ports, "user" + clients.size() + ":4000", random);
         final ClientContext context = new ClientContext()
-            .endpoints(ClientNetwork.endpoints(IntStream.rangeClosed(1, size).toArray()))
-            .clusterId(SimFrontend.CLUSTER_ID).embeddedDriver(true).maxOutstanding(2048).nanoClock(this::timeNs);
+            .endpoints(SimAddresses.endpoints(IntStream.rangeClosed(1, size).toArray()))
+            .clusterId(SimAddresses.CLUSTER_ID).embeddedDriver(true).maxOutstanding(2048).nanoClock(this::timeNs);
         ClientAccess.of(ClientContext.class, AsyncClient.class).ports(context, (settings, receiver, listener) ->
         {
             port.receiver = receiver;

@@ -39,7 +39,7 @@ final class PerfectPort implements ClientPort, FrontendPort
     PerfectPort(final Map<String, PerfectPort> network, final String address, final SimRandom random)
     {
         this.network = network;
-        this.channel = ClientNetwork.channelOf(address);
+        this.channel = SimAddresses.channelOf(address);
         this.random = random;
         network.put(channel, this);
     }

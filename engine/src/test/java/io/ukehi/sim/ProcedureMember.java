@@ -79,7 +79,7 @@ final class ProcedureMember extends SteppedMember
     @Override
     RaftConfig raftConfig()
     {
-        final RaftConfig config = UpgradeMember.quick(raftConfigOf(isJoining ? 0 : world.founders));
+        final RaftConfig config = quick(raftConfigOf(isJoining ? 0 : world.founders));
         config.maxAppendBytes = 2048;
         config.maxInflightMessages = 4;
         config.snapshotBytesPerSecond = world.has(Feature.SLOW_TRANSFERS) ? 6_000 : config.snapshotBytesPerSecond;
@@ -161,7 +161,7 @@ final class ProcedureMember extends SteppedMember
         final Raft raft = replica.raft();
         if (raft.snapshots().installedIndex() > installedIndex)
         {
-            Violation.check(raft.term() != installedTerm || installedBeginStep <= world.weather.lastStormStep ||
+            Rule.check(raft.term() != installedTerm || installedBeginStep <= world.weather.lastStormStep ||
                 world.has(Feature.TIGHT_DISKS), "one snapshot is enough for a member that comes closer", id,
                 raft.snapshots().installedIndex());
             installedIndex = raft.snapshots().installedIndex();

@@ -343,10 +343,10 @@ final class ProcedureOperator
         }
         if (leader.replica.raft().configuration().isVoter(newcomer.id))
         {
-            Violation.check(newcomer.highestIndex >= askedIndex, "a member votes only when it has applied the log",
+            Rule.check(newcomer.highestIndex >= askedIndex, "a member votes only when it has applied the log",
                 newcomer.id, newcomer.highestIndex);
             final long index = Math.min(askedIndex, leader.highestIndex);
-            Violation.check(newcomer.highestState.at(index) == leader.highestState.at(index),
+            Rule.check(newcomer.highestState.at(index) == leader.highestState.at(index),
                 "a member votes only when it has the recorded state", newcomer.id, index);
             newcomer.build = build;
             newcomer = null;
@@ -373,7 +373,7 @@ final class ProcedureOperator
         }
         else if (skip.find() && world.has(Feature.SKIP))
         {
-            Violation.check(!member.skipped.contains(skip.group(1)), "the advised setting passes over the call",
+            Rule.check(!member.skipped.contains(skip.group(1)), "the advised setting passes over the call",
                 member.id, 0);
             member.skipped += "," + skip.group(1);
             restart(member, member.build);
@@ -401,7 +401,7 @@ final class ProcedureOperator
         }
         else
         {
-            Violation.check(member.mayDiffer, "a member with the right build runs (" + message + ")", member.id, 0);
+            Rule.check(member.mayDiffer, "a member with the right build runs (" + message + ")", member.id, 0);
             member.end(false, SteppedMember.NEVER);
             member.needsReplacement = true;
         }

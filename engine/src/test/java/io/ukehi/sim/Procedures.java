@@ -56,7 +56,7 @@ final class Procedures extends SteppedCluster<ProcedureMember>
 
     Procedures(final long seed)
     {
-        super(seed, 15, 10 * SimSettings.MS);
+        super(seed, 15, 10 * SimClock.MS);
         delaySteps = 1;
         Stream.of(Feature.values()).filter(feature -> random.nextInt(5) < 2).forEach(features::add);
         Stream.of(Feature.NO_DIGEST, Feature.ARCHIVE).forEach(this::onUsed);
@@ -78,14 +78,14 @@ final class Procedures extends SteppedCluster<ProcedureMember>
     {
         if (has(Feature.TIGHT_DISKS))
         {
-            return SimSettings.defaultPolicy(64, 2 * SEGMENT, 4096, SEGMENT, 100_000);
+            return SmallStorage.defaultPolicy(64, 2 * SEGMENT, 4096, SEGMENT, 100_000);
         }
         return switch (random.nextInt(4))
         {
             case 0 -> SnapshotPolicy.BY_HAND;
             case 1 -> SnapshotPolicy.BY_HAND.withEntries(random.between(20, 200)).withMinEntries(1)
                 .keeping(0, random.nextInt(40)).withSliceLength(4096);
-            default -> SimSettings.defaultPolicy(
+            default -> SmallStorage.defaultPolicy(
                 64, random.between(SEGMENT, 8 * SEGMENT), 4096, SEGMENT >> random.nextInt(6), 100_000);
         };
     }
@@ -142,7 +142,7 @@ final class Procedures extends SteppedCluster<ProcedureMember>
         for (final ProcedureMember member : members)
         {
             holders.check(member);
-            Violation.check(leader().accounts.lineage() == member.accounts.lineage(),
+            Rule.check(leader().accounts.lineage() == member.accounts.lineage(),
                 "members that have applied the same have the same state", member.id, member.replica.appliedIndex());
         }
     }

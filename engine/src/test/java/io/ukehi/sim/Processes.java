@@ -125,7 +125,7 @@ final class Processes
             end(node, null, node.disk().isPowerCut());
             return;
         }
-        Violation.check(node.disk().hasFailed() || thrown instanceof StorageFullException,
+        Rule.check(node.disk().hasFailed() || thrown instanceof StorageFullException,
             "storage fails only where it was made to (" + thrown.getMessage() + ")", node.id(), 0);
         end(node, null, false);
     }

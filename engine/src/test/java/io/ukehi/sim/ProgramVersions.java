@@ -102,8 +102,8 @@ final class ProgramVersions
         @Override
         public void onRulesVersion(final int version)
         {
-            Violation.check(version <= known, "a program knows the version that it uses", id, version);
-            Violation.check(version > inForceHere, "the state machine version never falls", id, version);
+            Rule.check(version <= known, "a program knows the version that it uses", id, version);
+            Rule.check(version > inForceHere, "the state machine version never falls", id, version);
             inForceHere = version;
             inForce = Math.max(inForce, version);
             super.onRulesVersion(version);
@@ -117,10 +117,10 @@ final class ProgramVersions
             final int length,
             final Reply reply)
         {
-            Violation.check(
+            Rule.check(
                 inForceHere == header.rulesVersion(), "a command names the version in force", id, header.index());
             final long before = versionAt.put(header.index(), inForceHere);
-            Violation.check(before < 0 || before == inForceHere,
+            Rule.check(before < 0 || before == inForceHere,
                 "all use the same version at the same index", id, header.index());
             super.onCommand(header, buffer, offset, length, reply);
         }
@@ -136,16 +136,16 @@ final class ProgramVersions
         if (null == before)
         {
             final long count = Arrays.stream(configuration.voters()).filter(id -> programs[id] >= version).count();
-            Violation.check(2 * count > configuration.voters().length,
+            Rule.check(2 * count > configuration.voters().length,
                 "a version begins when all members know it", (int)count, version);
         }
         else if (version > before.rulesVersion())
         {
-            Violation.check(!before.isRulesHeld() || !configuration.isRulesHeld() || raised.get(version),
+            Rule.check(!before.isRulesHeld() || !configuration.isRulesHeld() || raised.get(version),
                 "only an operator raises a version that is held", 0, version);
             for (final int id : configuration.members())
             {
-                Violation.check(programs[id] >= version, "a version begins when all members know it", id, version);
+                Rule.check(programs[id] >= version, "a version begins when all members know it", id, version);
             }
         }
     }
@@ -153,7 +153,7 @@ final class ProgramVersions
     /** A node ends, because the operator has added it with a program that is too old. */
     void onTooOld(final int id, final int version)
     {
-        Violation.check(programs[id] < version, "a program ends only if it does not know the version", id, version);
+        Rule.check(programs[id] < version, "a program ends only if it does not know the version", id, version);
         inForce = Math.max(inForce, version);
     }
 }

@@ -53,7 +53,7 @@ final class PushingMachine extends WrappedMachine
         if (sessionId > 0 && random.nextBoolean())
         {
             final long number = services.push(sessionId, message, 0, length);
-            Violation.check(number > 0, "a session can be sent to while its commands are applied", 0, index);
+            Rule.check(number > 0, "a session can be sent to while its commands are applied", 0, index);
             subscribers.onSent(true, sessionId, number, sent);
         }
         else

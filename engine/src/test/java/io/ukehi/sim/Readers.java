@@ -198,10 +198,10 @@ final class Readers
             tell(node, read, code, 0, 0, 0);
             return;
         }
-        Violation.check(index >= leastIndexes[read],
+        Rule.check(index >= leastIndexes[read],
             "a read sees what it has to (" + Consistency.get(kinds[read]) + ", " + leastIndexes[read] + ")",
             node.id(), index);
-        Violation.check(index <= node.raft().commitIndex(),
+        Rule.check(index <= node.raft().commitIndex(),
             "a read sees only what is committed", node.id(), index);
         final long answer = world.dialect().read(node.id(), reply, offset, length);
         tell(node, read, code, (int)(answer & 0xFF), answer >> 8, index);

@@ -32,13 +32,13 @@ final class RebootMember extends SteppedMember
     @Override
     LogConfig logConfig()
     {
-        return RebootSettings.logConfig();
+        return SmallStorage.logConfig();
     }
 
     @Override
     SnapshotConfig snapshotConfig()
     {
-        return RebootSettings.SNAPSHOTS;
+        return SmallStorage.SNAPSHOTS;
     }
 
     @Override
@@ -46,8 +46,8 @@ final class RebootMember extends SteppedMember
     {
         final RaftConfig config = raftConfigOf(settings.size());
         config.heartbeatIntervalNs = 2 * Reboots.STEP_NS;
-        config.maxAppendBytes = RebootSettings.SEGMENT / 2;
-        config.maxInflightBytes = 2 * RebootSettings.SEGMENT;
+        config.maxAppendBytes = SmallStorage.SEGMENT / 2;
+        config.maxInflightBytes = 2 * SmallStorage.SEGMENT;
         return config;
     }
 
@@ -70,7 +70,7 @@ final class RebootMember extends SteppedMember
     @Override
     StateMachine newMachine()
     {
-        machine = new Ballast(settings, this::beforeFreezing);
+        machine = new Ballast(settings.machine(), this::beforeFreezing);
         return machine;
     }
 

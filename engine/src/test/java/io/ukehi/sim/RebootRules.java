@@ -54,10 +54,10 @@ final class RebootRules
     {
         final long used = member.disk.allocated();
         // A member that catches up may get entries faster than it applies them. No command waits for that one.
-        Violation.check(!member.replica.log().isFull() || !isCalm && !member.isLeader(),
+        Rule.check(!member.replica.log().isFull() || !isCalm && !member.isLeader(),
             "a sufficient disk has room for each command", member.id, used);
-        Violation.check(used <= diskBound(), "the state's size bounds the disk", member.id, used);
-        Violation.check(!isCalm || settings.stateLength() < 2 * RebootSettings.MIN_LOG || member.store.count() <= 2,
+        Rule.check(used <= diskBound(), "the state's size bounds the disk", member.id, used);
+        Rule.check(!isCalm || settings.stateLength() < 2 * SmallStorage.MIN_LOG || member.store.count() <= 2,
             "a long snapshot goes with the log that continues it", member.id, member.store.count());
     }
 
@@ -66,11 +66,11 @@ final class RebootRules
         final long state = settings.stateLength();
         // Intervals until a snapshot begins. One more passes before it is durable and the older files are gone.
         final int intervals = (settings.hasDigest() && isCalm ? 2 : 4) + settings.skippedIntervals();
-        final long snapshots = (isCalm && state >= RebootSettings.MIN_LOG ? 2 : 4) * state;
+        final long snapshots = (isCalm && state >= SmallStorage.MIN_LOG ? 2 : 4) * state;
         final long below = isCalm ? state / 16 : 2 * settings.lag();
         // So short a segment loses a sixth to its header and its unused end.
         final long above = (intervals + 1) * settings.interval() * 6 / 5;
-        return snapshots + below + above + FIXED_SEGMENTS * RebootSettings.SEGMENT;
+        return snapshots + below + above + FIXED_SEGMENTS * SmallStorage.SEGMENT;
     }
 
     /** A member begins a snapshot. */
@@ -79,21 +79,21 @@ final class RebootRules
         final Ballast machine = member.machine;
         // The first common index does not wait for bytes, and the next one may come after half of them.
         final long written = (member.taken.size() - (settings.hasDigest() ? 1L : 2L)) * settings.stateLength();
-        Violation.check(written <= (settings.isDiskSmall() ? 2 : 1) * machine.position,
+        Rule.check(written <= (settings.isDiskSmall() ? 2 : 1) * machine.position,
             "snapshots write no more than the log", member.id, written);
 
         final boolean isBehind =
             positions.size() > BEHIND_STEPS && machine.position < positions.get(positions.size() - BEHIND_STEPS);
         final long interval = settings.isPausing() ? settings.stateLength() : settings.interval();
         final boolean isOverdue = machine.position - machine.snapshotPosition > 5 * interval / 2;
-        Violation.check(!isBehind || isOverdue || settings.isDiskSmall(),
+        Rule.check(!isBehind || isOverdue || settings.isDiskSmall(),
             "a member catches up before it writes a snapshot", member.id, member.replica.appliedIndex());
 
         final boolean isVoterAway = positions.size() - awayStep > BEHIND_STEPS &&
             world.members.subList(0, settings.size()).stream().anyMatch(other -> null == other.replica);
         final boolean mayWait = hasTimeForTurns() && settings.hasDigest() && !settings.isPausing() &&
             machine.position - machine.snapshotPosition < 5 * interval / 4;
-        Violation.check(!isVoterAway || !mayWait, "a snapshot waits for a voter that is away", member.id, awayStep);
+        Rule.check(!isVoterAway || !mayWait, "a snapshot waits for a voter that is away", member.id, awayStep);
     }
 
     void afterStep()
@@ -105,7 +105,7 @@ final class RebootRules
             for (final RebootMember member : world.members)
             {
                 writers += null != member.replica && member.machine.isWriting && member.taken.size() > 1 ? 1 : 0;
-                Violation.check(writers <= 1, "members take turns", member.id, world.position);
+                Rule.check(writers <= 1, "members take turns", member.id, world.position);
             }
         }
     }
@@ -113,7 +113,7 @@ final class RebootRules
     /** At a common index all members that pause write at once. Nobody waits for longer than an interval. */
     private boolean hasTimeForTurns()
     {
-        return !settings.isDiskSmall() && settings.stateLength() >= RebootSettings.MIN_LOG &&
+        return !settings.isDiskSmall() && settings.stateLength() >= SmallStorage.MIN_LOG &&
             (settings.hasDigest() || !settings.isPausing()) && settings.intervalSteps() >= 40 * settings.size();
     }
 
@@ -129,7 +129,7 @@ final class RebootRules
         for (final RebootMember member : members)
         {
             final Long index = member.taken.floor(member.replica.snapshotIndex());
-            Violation.check(null == index || isShared(member, index),
+            Rule.check(null == index || isShared(member, index),
                 "members without a digest take snapshots at common indexes", member.id, member.replica.snapshotIndex());
         }
     }
@@ -157,7 +157,7 @@ final class RebootRules
         final Raft raft = member.replica.raft();
         if (RebootSettings.Absence.SHORT == settings.absence() && !settings.isDiskSmall() && awayTerm == raft.term())
         {
-            Violation.check(0 == raft.snapshots().installedIndex(),
+            Rule.check(0 == raft.snapshots().installedIndex(),
                 "a member gets the log if that is shorter than a snapshot", member.id,
                 raft.snapshots().installedIndex());
         }
@@ -171,7 +171,7 @@ final class RebootRules
         {
             return false;
         }
-        Violation.check(Arrays.stream(member.disk.list()).noneMatch(name -> name.endsWith(".offer")),
+        Rule.check(Arrays.stream(member.disk.list()).noneMatch(name -> name.endsWith(".offer")),
             "nothing stays of a transfer that was cut", member.id, newest);
         return !needsCommonIndexes() || SnapshotPolicy.ENTRIES_DEFAULT == settings.entries() ||
             isShared(member, newest);

@@ -1,11 +1,13 @@
 package io.ukehi.sim;
 
-import io.ukehi.internal.log.LogConfig;
+import static io.ukehi.sim.SmallStorage.MAX_PAYLOAD_LENGTH;
+import static io.ukehi.sim.SmallStorage.MIN_LOG;
+import static io.ukehi.sim.SmallStorage.SEGMENT;
+
 import io.ukehi.internal.replica.SnapshotPolicy;
-import io.ukehi.internal.snapshot.SnapshotConfig;
 
 /**
- * A seed's settings for {@link Reboots}. The lengths have a node's proportions, with segments of 32 KiB for 16 MiB.
+ * A seed's settings for {@link Reboots}. The lengths suit {@link SmallStorage}.
  *
  * @param intervalSteps steps in which the load writes an {@link #interval()} of log.
  * @param diskSteps     steps from one operation of the snapshots' helper to the next.
@@ -25,11 +27,6 @@ record RebootSettings(
     Absence absence,
     boolean isTransferCut)
 {
-    static final int SEGMENT = 32 * 1024;
-    static final int MIN_LOG = 4 * SEGMENT;
-    static final int MAX_PAYLOAD_LENGTH = SEGMENT / 16;
-    static final SnapshotConfig SNAPSHOTS = new SnapshotConfig(0, 0, 4096, SnapshotConfig.RETENTION_DEFAULT, false);
-
     /** A short absence misses less log than the leader keeps, and a long one misses more. */
     enum Absence
     {
@@ -51,12 +48,6 @@ record RebootSettings(
             0 == random.nextInt(3),
             Absence.values()[random.nextInt(Absence.values().length)],
             random.nextBoolean());
-    }
-
-    static LogConfig logConfig()
-    {
-        return new LogConfig().segmentLength(SEGMENT).pageLength(1024).maxPayloadLength(MAX_PAYLOAD_LENGTH)
-            .allocationSliceLength(SEGMENT);
     }
 
     /** Bytes of log after which a snapshot is due. */
@@ -85,6 +76,11 @@ record RebootSettings(
 
     SnapshotPolicy policy()
     {
-        return SimSettings.defaultPolicy(entries, MIN_LOG, SEGMENT, SEGMENT, 2 * SEGMENT);
+        return SmallStorage.policy(entries);
+    }
+
+    Ballast.Settings machine()
+    {
+        return new Ballast.Settings(stateLength, hasDigest, isPausing);
     }
 }

@@ -15,9 +15,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class Reboots extends SteppedCluster<RebootMember>
 {
-    static final long STEP_NS = 25 * SimSettings.MS;
+    static final long STEP_NS = 25 * SimClock.MS;
     static final int SECOND_STEPS = 40;
-
 
     final CheckPolicy checks;
     final RebootSettings settings;
@@ -27,7 +26,7 @@ final class Reboots extends SteppedCluster<RebootMember>
     /** Runs after each step, so that a test can see which situations its seed reaches. */
     Runnable observer = () -> {};
 
-    private final UnsafeBuffer command = new UnsafeBuffer(new byte[RebootSettings.MAX_PAYLOAD_LENGTH]);
+    private final UnsafeBuffer command = new UnsafeBuffer(new byte[SmallStorage.MAX_PAYLOAD_LENGTH]);
     private boolean isLoaded = true;
     private long dueBytes;
 
@@ -37,7 +36,7 @@ final class Reboots extends SteppedCluster<RebootMember>
         settings = RebootSettings.of(random);
         rules = new RebootRules(this);
         checks = !settings.hasDigest() && 0 == random.nextInt(3) ?
-            CheckPolicy.OFF : CheckPolicy.every(1000 * SimSettings.MS);
+            CheckPolicy.OFF : CheckPolicy.every(1000 * SimClock.MS);
     }
 
     @Override
@@ -66,7 +65,7 @@ final class Reboots extends SteppedCluster<RebootMember>
             "a member that is back takes snapshots like the others");
         isLoaded = false;
         awaitIntervals(() -> null != leader() && leader().isLevelWith(leader()), 12, "the cluster comes to rest");
-        FinalCheck.after(this, Ballast.program(settings), null, position);
+        FinalCheck.after(this, Ballast.program(settings.machine()), null, position);
     }
 
     private RebootMember reboot()

@@ -49,7 +49,7 @@ final class RequestKeys
     }
 
     private static final long NEVER = Long.MAX_VALUE;
-    private static final long LONG_RETENTION_NS = 60_000 * SimSettings.MS;
+    private static final long LONG_RETENTION_NS = 60_000 * SimClock.MS;
 
     private final World world;
     private final SimRandom random;
@@ -71,7 +71,7 @@ final class RequestKeys
         this.random = random;
         least = new KeyTerms(
             random.between(200, random.nextBoolean() ? 2_000 : 40_000), 0 == random.nextInt(4) ?
-            LONG_RETENTION_NS : random.between(100 * SimSettings.MS, 2_000 * SimSettings.MS));
+            LONG_RETENTION_NS : random.between(100 * SimClock.MS, 2_000 * SimClock.MS));
         wanted = new KeyTerms[world.settings().size + 1];
         most = new KeyTerms[wanted.length];
         Arrays.fill(most, least);
@@ -130,7 +130,7 @@ final class RequestKeys
         onTime(replica.appliedClusterTimeNs());
         final long index = replica.appliedIndex();
         final Configuration now = world.members().agreedAt(index);
-        Violation.check(replica.snapshotLoadedPercent() >= 0 || now.keys().equals(replica.keys().terms()),
+        Rule.check(replica.snapshotLoadedPercent() >= 0 || now.keys().equals(replica.keys().terms()),
             "a member uses the terms for keys that the log has", node.id(), index);
         if (index > checkedIndex)
         {
@@ -138,7 +138,7 @@ final class RequestKeys
             {
                 // An operator may add a member that does not exist. A limit may fall for one member while a smaller
                 // one is absent, or has no room for the use.
-                Violation.check(id >= most.length || !agreed.isMember(id) && Configuration.NONE != agreed ||
+                Rule.check(id >= most.length || !agreed.isMember(id) && Configuration.NONE != agreed ||
                     now.keys().limit() <= Math.max(agreed.keys().limit(), most[id].limit()) &&
                     isWithin(now.keys().retentionNs(), agreed.keys().retentionNs(), most[id].retentionNs()),
                     "new terms for keys ask no member for more than it has offered", id, index);
@@ -159,13 +159,13 @@ final class RequestKeys
         final Request request = call.request;
         final Keys table = node.replica().keys();
         onTime(call.clusterTimeNs);
-        Violation.check(table.usedBytes() < table.terms().limit() - table.terms().limit() / 16,
+        Rule.check(table.usedBytes() < table.terms().limit() - table.terms().limit() / 16,
             "a full table refuses a new key before the state machine sees its command", node.id(), call.index);
-        Violation.check(request.applied.isEmpty() || !isKept(request, request.applied.getLast().clusterTimeNs),
+        Rule.check(request.applied.isEmpty() || !isKept(request, request.applied.getLast().clusterTimeNs),
             "within the retention, one command of a key is applied", node.id(), call.index);
         request.applied.add(call);
         request.sinceNs = Math.min(request.sinceNs, call.clusterTimeNs);
-        Violation.check(keepsFate(request, ReplyCode.COMMITTED),
+        Rule.check(keepsFate(request, ReplyCode.COMMITTED),
             "within the retention, no command of a settled key is applied", node.id(), call.index);
     }
 

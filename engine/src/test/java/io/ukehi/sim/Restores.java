@@ -64,7 +64,7 @@ final class Restores implements Simulation, ReplicaListener, ClientPresence
 
     private static final int STEPS = 80;
     private static final int MAX_CYCLES = 10_000;
-    private static final long SECOND_NS = 1_000 * SimSettings.MS;
+    private static final long SECOND_NS = 1_000 * SimClock.MS;
     private static final long YEAR_NS = TimeUnit.DAYS.toNanos(365);
     private static final String[] OWNERS = {"alice", "carol", "alice2", null};
 
@@ -250,7 +250,7 @@ final class Restores implements Simulation, ReplicaListener, ClientPresence
         runUntil(() ->
         {
             // A rate limits the writing.
-            nowNs += 10 * SimSettings.US;
+            nowNs += 10 * SimClock.US;
             return replica.snapshotIndex() >= index || !replica.takeSnapshot();
         });
     }
@@ -349,7 +349,7 @@ final class Restores implements Simulation, ReplicaListener, ClientPresence
 
     private void check(final boolean holds, final String rule)
     {
-        Violation.check(holds, rule, 1, replica.appliedIndex());
+        Rule.check(holds, rule, 1, replica.appliedIndex());
     }
 
     private void tell(final String what)
@@ -360,7 +360,7 @@ final class Restores implements Simulation, ReplicaListener, ClientPresence
     @Override
     public String describe()
     {
-        return "request keys with a retention of " + retentionNs / SimSettings.MS + " ms" + story;
+        return "request keys with a retention of " + retentionNs / SimClock.MS + " ms" + story;
     }
 
     @Override

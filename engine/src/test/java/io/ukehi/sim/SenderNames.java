@@ -115,11 +115,11 @@ final class SenderNames
             name.wasRemoved = true;
             name.applied.clear();
         }
-        Violation.check(sender.lastNumber() == lastNumberOf(name.applied),
+        Rule.check(sender.lastNumber() == lastNumberOf(name.applied),
             "a name keeps its last number until an operator removes it", node.id(), sessionId);
         if (name.holders.isEmpty() || holder != name.holders.getLast())
         {
-            Violation.check(!holder.isReady, "an earlier holder never takes the name back", node.id(), sessionId);
+            Rule.check(!holder.isReady, "an earlier holder never takes the name back", node.id(), sessionId);
             name.holders.add(holder);
         }
         holder.inherited = holder.isReady ? holder.inherited : List.copyOf(name.applied);
@@ -142,9 +142,9 @@ final class SenderNames
     void onApplied(final RunningMember node, final long sessionId, final Call call)
     {
         final Name name = call.holder.name;
-        Violation.check(sessionId == name.sessionId && call.holder == name.holders.getLast(),
+        Rule.check(sessionId == name.sessionId && call.holder == name.holders.getLast(),
             "no command of an earlier holder is applied", node.id(), call.index);
-        Violation.check(call.number == after(lastNumberOf(name.applied)),
+        Rule.check(call.number == after(lastNumberOf(name.applied)),
             "the orders of a name are applied once each, in order, and without a gap", node.id(), call.index);
         name.applied.add(call);
         name.highestNumber = Math.max(name.highestNumber, call.number);
@@ -230,7 +230,7 @@ final class SenderNames
     void check(final SimNode node)
     {
         final Sessions sessions = node.replica().sessions();
-        Violation.check(keptBytes(sessions) == sessions.memory().keptBytes(),
+        Rule.check(keptBytes(sessions) == sessions.memory().keptBytes(),
             "the replies of names count against the budget", node.id(), node.replica().appliedIndex());
         if (idleBytes(sessions) >= sessions.memory().limit() / 2)
         {

@@ -8,8 +8,10 @@ import org.agrona.concurrent.NanoClock;
  */
 final class SimClock implements NanoClock
 {
+    static final long US = 1_000L;
+    static final long MS = 1_000_000L;
     static final long EPOCH_NS = 1_800_000_000_000_000_000L;
-    private static final long MAX_WALL_ERROR_NS = 4 * 3_600_000 * SimSettings.MS;
+    private static final long MAX_WALL_ERROR_NS = 4 * 3_600_000 * MS;
 
     private final long originNs;
     private final long partsPerMillion;

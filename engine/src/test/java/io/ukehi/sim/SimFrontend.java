@@ -20,7 +20,6 @@ import io.ukehi.internal.transport.FrontendPort;
 /** A member's side of its clients for one run: the production classes, on a port of the {@link ClientNetwork}. */
 final class SimFrontend implements FrontendPort
 {
-    static final long CLUSTER_ID = 0x756B656869L;
     static final int GROUP_ID = 1;
 
     final ClientFrontend frontend;
@@ -36,7 +35,7 @@ final class SimFrontend implements FrontendPort
         this.network = world.clientNetwork();
         this.station = station;
         fragments = new Fragments(world.runs());
-        final ClientFrontendConfig config = new ClientFrontendConfig(CLUSTER_ID, GROUP_ID, memberId);
+        final ClientFrontendConfig config = new ClientFrontendConfig(SimAddresses.CLUSTER_ID, GROUP_ID, memberId);
         config.sessionLimit = 32;
         config.sessionTimeoutNs = world.settings().sessionLimits.timeoutNs();
         config.maxCommandLength = world.dialect().maxCommandLength();
@@ -62,7 +61,7 @@ final class SimFrontend implements FrontendPort
 
     void onConfiguration(final Configuration configuration, final long index)
     {
-        frontend.onMembers(index, ClientNetwork.endpoints(configuration.members()));
+        frontend.onMembers(index, SimAddresses.endpoints(configuration.members()));
     }
 
     /** The part of a cycle before the replica's work. Returns work done. */
@@ -70,7 +69,7 @@ final class SimFrontend implements FrontendPort
     {
         final int workCount = service.poll(nowNs) + service.keepSessions(nowNs);
         final long harmless = drops.get(DropReason.UNKNOWN_SESSION) + drops.get(DropReason.NO_ROOM_TO_ANSWER);
-        Violation.check(drops.total() == harmless && 0 == service.refusedCount(),
+        Rule.check(drops.total() == harmless && 0 == service.refusedCount(),
             "a member understands every message of a client", station.nodeId, drops.total());
         return workCount;
     }

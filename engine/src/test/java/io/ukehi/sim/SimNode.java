@@ -35,7 +35,7 @@ import org.agrona.DirectBuffer;
 final class SimNode implements RaftInvariants.Replica, RunningMember
 {
     private static final int READ_QUEUE_LENGTH = 8 * 1024;
-    private static final long CLUSTER_ID = SimFrontend.CLUSTER_ID;
+    private static final long CLUSTER_ID = SimAddresses.CLUSTER_ID;
     private static final int GROUP_ID = SimFrontend.GROUP_ID;
     private static final int FEW_TIMERS = 8;
     private static final int SHORT_LIMIT_PART = 3;
@@ -132,7 +132,7 @@ final class SimNode implements RaftInvariants.Replica, RunningMember
         doubt.attach(directory.doubt());
         snapshots = start.snapshots();
         final long snapshotIndex = snapshotIndex();
-        Violation.check(snapshotIndex <= world.invariants().committedIndex(),
+        Rule.check(snapshotIndex <= world.invariants().committedIndex(),
             "a snapshot holds only what is committed", id, snapshotIndex);
         log.attach(wal);
         rules.checkRecovered(recovery.commitIndex());
@@ -145,7 +145,7 @@ final class SimNode implements RaftInvariants.Replica, RunningMember
         lastSend.forget();
         ownTime.begin();
         listened.begin(clock.nanoTime());
-        final String channel = ClientNetwork.channelOf(ClientNetwork.addressOf(id));
+        final String channel = SimAddresses.channelOf(SimAddresses.addressOf(id));
         frontend = new SimFrontend(world, id, new Station(channel, null, id, this::wakeForClient), random);
         final NodeListener listener = new NodeListener(world, this);
         final StateMachine started = new ChargedMachine(
@@ -305,7 +305,7 @@ final class SimNode implements RaftInvariants.Replica, RunningMember
         }
         rules.onHeard(event.from, listened.ns());
         // One that comes before its sender has introduced itself, or is of a run that is over, is not.
-        Violation.check(event.isDamaged ||
+        Rule.check(event.isDamaged ||
             drops.total() - dropsBefore == drops.get(DropReason.UNKNOWN_SENDER) - strangersBefore,
             "a whole message of a peer is taken", id, drops.total());
     }

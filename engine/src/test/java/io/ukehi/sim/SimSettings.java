@@ -1,5 +1,8 @@
 package io.ukehi.sim;
 
+import static io.ukehi.sim.SimClock.MS;
+import static io.ukehi.sim.SimClock.US;
+
 import io.ukehi.codecs.entry.SessionCommandEntryDecoder;
 import io.ukehi.fencing.FencingToken;
 import io.ukehi.internal.consensus.RaftConfig;
@@ -19,9 +22,6 @@ import java.util.stream.IntStream;
  */
 final class SimSettings
 {
-    static final long US = 1_000L;
-    static final long MS = 1_000_000L;
-
     private static final int MAX_SIZE = 7;
     private static final int SNAPSHOT_CHUNK_LENGTH = 512;
     private static final int HOARDED_ENTRIES = 1_000;
@@ -201,17 +201,8 @@ final class SimSettings
     /** The unit of the kept log is mostly far below a segment, or no member would need a snapshot in so short a run. */
     private SnapshotPolicy scaledPolicy(final SimRandom random)
     {
-        return defaultPolicy(random.between(2, 120), random.between(500, segmentLength), snapshots.sliceLength(),
-            segmentLength >> random.nextInt(8), 20_000L << random.nextInt(8));
-    }
-
-    /** The policy of a node without settings, with other lengths. */
-    static SnapshotPolicy defaultPolicy(
-        final long entries, final long minLog, final int sliceLength, final long segment, final long leastRate)
-    {
-        return SnapshotPolicy.BY_HAND.withEntries(entries).withMinEntries(1)
-            .keeping(SnapshotPolicy.BY_BYTES, SnapshotPolicy.BY_BYTES).withSliceLength(sliceLength)
-            .amortized(SnapshotPolicy.LOG_PERCENT_DEFAULT, Long.MAX_VALUE).sparing(minLog).adaptive(segment, leastRate);
+        return SmallStorage.defaultPolicy(random.between(2, 120), random.between(500, segmentLength),
+            snapshots.sliceLength(), segmentLength >> random.nextInt(8), 20_000L << random.nextInt(8));
     }
 
     /** Twice the drift is what two clocks may differ by; a little more than that must do. */
@@ -438,7 +429,7 @@ final class SimSettings
     SnapshotConfig snapshotConfig()
     {
         return new SnapshotConfig(
-            SimFrontend.CLUSTER_ID, SimFrontend.GROUP_ID, SNAPSHOT_CHUNK_LENGTH, snapshotRetention, null == byBytes);
+            SimAddresses.CLUSTER_ID, SimFrontend.GROUP_ID, SNAPSHOT_CHUNK_LENGTH, snapshotRetention, null == byBytes);
     }
 
     LogConfig logConfig(final int maxCommandLength, final long bootId)

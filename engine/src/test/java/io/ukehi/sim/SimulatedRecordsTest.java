@@ -98,7 +98,7 @@ class SimulatedRecordsTest
         {
             final long sum = (isDescending ? accounts.descending() : accounts.ascending()).stream()
                 .mapToLong(row -> row.value().balance()).sum();
-            Violation.check(FIRST_BALANCE * accounts.size() == sum, "no money is made or lost", 0, sum);
+            Rule.check(FIRST_BALANCE * accounts.size() == sum, "no money is made or lost", 0, sum);
             seen.add("audited");
             return payments.values().mapToLong(payment -> payment.time().getNano()).sum();
         }

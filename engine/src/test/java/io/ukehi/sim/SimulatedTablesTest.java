@@ -102,7 +102,7 @@ class SimulatedTablesTest
         /** All members would make the same mistake in an undo, so comparing them does not show it. */
         private void checkUndone()
         {
-            Violation.check(contentBefore == content(), "a refusal leaves the rows as they were", 0, stateSize());
+            Rule.check(contentBefore == content(), "a refusal leaves the rows as they were", 0, stateSize());
         }
 
         private long note(final String call, final boolean result)

@@ -100,13 +100,13 @@ final class SizedMember extends SteppedMember
     @Override
     LogConfig logConfig()
     {
-        return RebootSettings.logConfig();
+        return SmallStorage.logConfig();
     }
 
     @Override
     SnapshotConfig snapshotConfig()
     {
-        return RebootSettings.SNAPSHOTS;
+        return SmallStorage.SNAPSHOTS;
     }
 
     @Override
@@ -121,8 +121,7 @@ final class SizedMember extends SteppedMember
     @Override
     SnapshotPolicy policy()
     {
-        return SimSettings.defaultPolicy(
-            SnapshotPolicy.ENTRIES_DEFAULT, RebootSettings.MIN_LOG, SEGMENT, SEGMENT, 2 * SEGMENT);
+        return SmallStorage.policy(SnapshotPolicy.ENTRIES_DEFAULT);
     }
 
     @Override

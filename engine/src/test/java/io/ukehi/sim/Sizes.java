@@ -17,8 +17,8 @@ import java.util.List;
  */
 final class Sizes extends SteppedCluster<SizedMember>
 {
-    static final int SEGMENT = RebootSettings.SEGMENT;
-    static final long STEP_NS = 50 * SimSettings.MS;
+    static final int SEGMENT = SmallStorage.SEGMENT;
+    static final long STEP_NS = 50 * SimClock.MS;
     static final int RETENTION_STEPS = 300;
 
     private static final int PATIENCE_STEPS = 6_000;

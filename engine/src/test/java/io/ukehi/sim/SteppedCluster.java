@@ -204,7 +204,7 @@ abstract class SteppedCluster<M extends SteppedMember> implements Simulation
 
     final void onElected(final int id, final long term)
     {
-        Violation.check(0 == leadersByTerm.put(term, id), "Election Safety", id, term);
+        Rule.check(0 == leadersByTerm.put(term, id), "Election Safety", id, term);
     }
 
     /** @param crc of the entry, which also covers the entries before it. */
@@ -212,7 +212,7 @@ abstract class SteppedCluster<M extends SteppedMember> implements Simulation
     {
         digest = SimRandom.mix(digest ^ steps) + crc;
         final long known = committedCrcs.put(index, crc);
-        Violation.check(Long.MIN_VALUE == known || crc == known, "State Machine Safety", id, index);
+        Rule.check(Long.MIN_VALUE == known || crc == known, "State Machine Safety", id, index);
     }
 
     /** Ends the run after this step, also if the engine catches the violation. Returns the first one of the run. */
@@ -236,12 +236,12 @@ abstract class SteppedCluster<M extends SteppedMember> implements Simulation
     /** The clock of an operator's procedure. The cluster goes on while that waits. */
     final TermClock termClock()
     {
-        return new TermClock(() -> wallNs() / SimSettings.MS, ms -> pass(1), this::say);
+        return new TermClock(() -> wallNs() / SimClock.MS, ms -> pass(1), this::say);
     }
 
     final void say(final String text)
     {
-        story.append("\n  ").append(steps * stepNs / SimSettings.MS).append(" ms: ").append(text);
+        story.append("\n  ").append(steps * stepNs / SimClock.MS).append(" ms: ").append(text);
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.SegmentedLog;
 import io.ukehi.internal.raft.ClusterListener;
 import io.ukehi.internal.raft.DifferentStateException;
+import io.ukehi.internal.raft.KeyTerms;
 import io.ukehi.internal.replica.MemberStart;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.replica.ReplicaLimits;
@@ -46,8 +47,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 abstract class SteppedMember implements RunningMember, ReplicaListener, PeerLink, SimDiskFaults
 {
     static final int MAX_ID = 32;
-    static final SessionLimits SESSIONS = new SessionLimits(4, 1_000_000 * SimSettings.MS, 4, 1024, 1024);
+    static final SessionLimits SESSIONS = new SessionLimits(4, 1_000_000 * SimClock.MS, 4, 1024, 1024);
     static final long NEVER = Long.MAX_VALUE / 2;
+    static final long QUICK_ELECTION_MAX_NS = 120 * SimClock.MS;
 
     private record Letter(byte[] bytes, int dueStep)
     {
@@ -165,11 +167,22 @@ abstract class SteppedMember implements RunningMember, ReplicaListener, PeerLink
         return settings;
     }
 
+    /** Sets short timeouts, which suit steps of 5 or 10 ms, and room for request keys. */
+    static RaftConfig quick(final RaftConfig config)
+    {
+        config.electionTimeoutMinNs = QUICK_ELECTION_MAX_NS / 2;
+        config.electionTimeoutMaxNs = QUICK_ELECTION_MAX_NS;
+        config.heartbeatIntervalNs = QUICK_ELECTION_MAX_NS / 6;
+        config.introductionIntervalNs = 2 * config.heartbeatIntervalNs;
+        config.keys = new KeyTerms(64 * 1024, SESSIONS.timeoutNs());
+        return config;
+    }
+
     /** Short queues, and a check each second. */
     static ReplicaLimits smallLimits(final int maxReplyLength)
     {
         return new ReplicaLimits(maxReplyLength).withApplyLimit(64).withPendingLimit(1024).withSessions(SESSIONS)
-            .withReadQueueLength(1024).withPendingLength(1024 * 1024).with(CheckPolicy.every(1000 * SimSettings.MS));
+            .withReadQueueLength(1024).withPendingLength(1024 * 1024).with(CheckPolicy.every(1000 * SimClock.MS));
     }
 
     final void runArchiver(final int maxSteps)
@@ -188,7 +201,7 @@ abstract class SteppedMember implements RunningMember, ReplicaListener, PeerLink
             .open(random.nextLong() | 1, cluster::timeNs);
         log = start.log();
         store = start.snapshots();
-        Violation.check(Math.max(log.lastIndex(), start.directory().doubt().doubtfulTo()) >= owedIndex,
+        Rule.check(Math.max(log.lastIndex(), start.directory().doubt().doubtfulTo()) >= owedIndex,
             "what was durable is there after a restart, or in doubt", id, owedIndex);
         config = start.recover(raftConfig());
         config.randomSeed = random.nextLong();

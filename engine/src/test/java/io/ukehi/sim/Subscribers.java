@@ -53,7 +53,7 @@ final class Subscribers
             sent.add(message);
             sentBytes += 28 + message.text.length() + (Watches.TOPIC == id ? Watches.KEY_OFFSET : 0);
         }
-        Violation.check(number <= sent.size() && sent.get((int)number - 1).equals(message),
+        Rule.check(number <= sent.size() && sent.get((int)number - 1).equals(message),
             "every node sends the same messages with the same numbers", 0, message.index);
     }
 
@@ -68,7 +68,7 @@ final class Subscribers
     {
         final Pushes pushes = node.replica().pushes();
         // The messages of your own state machine are not recorded here.
-        Violation.check(0 == sentBytes || 0 == pushes.droppedIndex() || sentBytes > pushes.limit(),
+        Rule.check(0 == sentBytes || 0 == pushes.droppedIndex() || sentBytes > pushes.limit(),
             "messages are dropped only for newer ones", node.id(), pushes.droppedIndex());
         droppedIndex = Math.max(droppedIndex, pushes.droppedIndex());
     }

@@ -91,7 +91,7 @@ final class TimedMachine extends WrappedMachine
             }
             else
             {
-                Violation.check(!byId.containsKey(id), "a pending timer can be moved at the limit", 0, id);
+                Rule.check(!byId.containsKey(id), "a pending timer can be moved at the limit", 0, id);
             }
         }
     }
@@ -99,7 +99,7 @@ final class TimedMachine extends WrappedMachine
     private void cancelOwn(final long id)
     {
         final Timer timer = byId.remove(id);
-        Violation.check(services.cancel(id) == (null != timer && pending.remove(timer)),
+        Rule.check(services.cancel(id) == (null != timer && pending.remove(timer)),
             "a timer is pending until it fires or is cancelled", 0, id);
     }
 
@@ -122,7 +122,7 @@ final class TimedMachine extends WrappedMachine
             return;
         }
         final Timer timer = pending.pollFirst();
-        Violation.check(null != timer && timer.id == timerId && timer.deadlineNs <= header.clusterTimeNs(),
+        Rule.check(null != timer && timer.id == timerId && timer.deadlineNs <= header.clusterTimeNs(),
             "each timer fires once, in its turn, and not before its deadline", 0, header.index());
         byId.remove(timerId);
         fired = SimRandom.mix(fired ^ timerId) + header.index();

@@ -4,7 +4,6 @@ import io.ukehi.internal.checks.CheckPolicy;
 import io.ukehi.internal.checks.EntryRange;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.log.LogConfig;
-import io.ukehi.internal.raft.KeyTerms;
 import io.ukehi.internal.replica.ReplicaLimits;
 import io.ukehi.internal.replica.SnapshotPolicy;
 import io.ukehi.internal.snapshot.SnapshotConfig;
@@ -20,7 +19,7 @@ import org.agrona.DirectBuffer;
 /** A member of {@link Upgrades}, with the release and the settings that its operator has chosen. */
 final class UpgradeMember extends SteppedMember
 {
-    static final long ELECTION_MAX_NS = 120 * SimSettings.MS;
+    static final long ELECTION_MAX_NS = QUICK_ELECTION_MAX_NS;
     static final int SEGMENT_LENGTH = 8192;
 
     /** What the next start uses. */
@@ -40,17 +39,6 @@ final class UpgradeMember extends SteppedMember
         super(world, id, random);
         this.world = world;
         startDueNs = 0;
-    }
-
-    /** Sets short timeouts, which suit steps of 5 or 10 ms, and room for request keys. */
-    static RaftConfig quick(final RaftConfig config)
-    {
-        config.electionTimeoutMinNs = ELECTION_MAX_NS / 2;
-        config.electionTimeoutMaxNs = ELECTION_MAX_NS;
-        config.heartbeatIntervalNs = ELECTION_MAX_NS / 6;
-        config.introductionIntervalNs = 2 * config.heartbeatIntervalNs;
-        config.keys = new KeyTerms(64 * 1024, SESSIONS.timeoutNs());
-        return config;
     }
 
     boolean accepts(final long index)

@@ -196,7 +196,7 @@ final class UpgradeOperator
             "a release that changes the past stops");
 
         final Matcher advice = ACCEPT.matcher(world.members.getFirst().stopMessage);
-        Violation.check(advice.find(), "the message tells how to accept a difference", 1, 0);
+        Rule.check(advice.find(), "the message tells how to accept a difference", 1, 0);
         world.chronicle.isRewritten = true;
         for (final EntryRange range : List.of(EntryRange.parse(advice.group(1)), EntryRange.NONE))
         {

@@ -36,7 +36,7 @@ import java.util.function.BooleanSupplier;
  */
 final class Upgrades extends SteppedCluster<UpgradeMember>
 {
-    private static final long STEP_NS = 5 * SimSettings.MS;
+    private static final long STEP_NS = 5 * SimClock.MS;
     private static final int FAULTY_STEPS = 500;
     private static final int PATIENCE_STEPS = 10_000;
 
@@ -130,7 +130,7 @@ final class Upgrades extends SteppedCluster<UpgradeMember>
         final long lastTerm = log.lastTerm();
         final long endNs = timeNs() + checkIntervalNs + UpgradeMember.ELECTION_MAX_NS;
         await(() -> timeNs() > endNs, "time passes");
-        Violation.check(log.lastIndex() == lastIndex || log.lastTerm() > lastTerm,
+        Rule.check(log.lastIndex() == lastIndex || log.lastTerm() > lastTerm,
             "an idle cluster appends nothing", 1, lastIndex);
         settle(Ledger.PLAIN);
         final UpgradeMember model = operator.tryLastRelease();

@@ -57,9 +57,9 @@ abstract class User implements IdleStrategy
     private static final ClientAccess<ClientContext, AsyncClient> ACCESS =
         ClientAccess.of(ClientContext.class, AsyncClient.class);
     private static final UnsafeBuffer BURST_KEY = new UnsafeBuffer(new byte[]{'~'});
-    private static final long LONG_TIMEOUT_NS = 30_000 * SimSettings.MS;
-    private static final long BACKOFF_MIN_NS = 20 * SimSettings.MS;
-    private static final long BACKOFF_MAX_NS = 250 * SimSettings.MS;
+    private static final long LONG_TIMEOUT_NS = 30_000 * SimClock.MS;
+    private static final long BACKOFF_MIN_NS = 20 * SimClock.MS;
+    private static final long BACKOFF_MAX_NS = 250 * SimClock.MS;
 
     final World world;
     final SimSettings settings;
@@ -96,7 +96,7 @@ abstract class User implements IdleStrategy
         this.random = random;
         seen = new long[settings.keys];
         host = new ClientHost(world, this, random.split(1));
-        tickNs = random.between(30 * SimSettings.MS, 100 * SimSettings.MS);
+        tickNs = random.between(30 * SimClock.MS, 100 * SimClock.MS);
     }
 
     /** It is this user's turn. */
@@ -126,7 +126,7 @@ abstract class User implements IdleStrategy
             world.hit(FaultKind.WRONG_IDS);
             context.endpoints(Arrays.stream(endpoints)
                 .mapToObj(id -> voters[(Arrays.binarySearch(voters, id) + 1) % voters.length] + "=" +
-                ClientNetwork.addressOf(id))
+                SimAddresses.addressOf(id))
                 .collect(Collectors.joining(",")));
             say("mixes up the ids: " + context.endpoints());
         }
@@ -139,7 +139,7 @@ abstract class User implements IdleStrategy
         final int own = world.users().someMembers(random)[0];
         final ClientContext context = context(new int[]{own}, false);
         ACCESS.joinMember(context, ClientEndpoint.ownFirst(
-            own, ClientNetwork.addressOf(own), ClientNetwork.endpoints(world.users().members().members())));
+            own, SimAddresses.addressOf(own), SimAddresses.endpoints(world.users().members().members())));
         return context;
     }
 
@@ -154,8 +154,8 @@ abstract class User implements IdleStrategy
             1 + random.nextLong(1 + random.nextLong(4 * settings.electionMaxNs));
         // Every setting is given, so that no property or variable changes a run.
         final ClientContext context = new ClientContext()
-            .endpoints(ClientNetwork.endpoints(members))
-            .clusterId(SimFrontend.CLUSTER_ID).groupId(SimFrontend.GROUP_ID).groups(1)
+            .endpoints(SimAddresses.endpoints(members))
+            .clusterId(SimAddresses.CLUSTER_ID).groupId(SimFrontend.GROUP_ID).groups(1)
             .clusterIdentity(namesCluster ? HexFormat.of().toHexDigits(world.users().identity()) : null)
             .embeddedDriver(true).useDriverInvoker(false).securityDirectoryName(null).aeronDirectoryName(null)
             .responseChannel("").responseStreamId(0).termLength(0).maxCommandLength(SimApplication.MAX_LENGTH)
@@ -166,7 +166,7 @@ abstract class User implements IdleStrategy
             .nanoClock(host::nanoTime).idleStrategy(this);
         ACCESS.ports(context, host::open);
         say("opens a client of version " + host.wire.version + " to " + context.endpoints() + ", with a timeout of " +
-            messageTimeoutNs / SimSettings.US + " us");
+            messageTimeoutNs / SimClock.US + " us");
         return context;
     }
 
@@ -208,7 +208,7 @@ abstract class User implements IdleStrategy
     {
         world.hit(FaultKind.CLIENT_RESTS);
         final long lengthNs = random.nextLong(2 * settings.sessionLimits.timeoutNs());
-        say("rests for " + lengthNs / SimSettings.MS + " ms");
+        say("rests for " + lengthNs / SimClock.MS + " ms");
         return lengthNs;
     }
 
@@ -236,7 +236,7 @@ abstract class User implements IdleStrategy
         }
         // Long bursts are rarer, so that the cluster mostly keeps up.
         final int length = random.between(2, settings.bursts.length);
-        burstDueNs = world.timeNs() + random.nextLong(length * 20 * SimSettings.MS);
+        burstDueNs = world.timeNs() + random.nextLong(length * 20 * SimClock.MS);
         return length;
     }
 

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 final class Users
 {
     /** Longer than a user rests, and then needs to find the leader. */
-    private static final long RECOVERY_NS = 15_000 * SimSettings.MS;
+    private static final long RECOVERY_NS = 15_000 * SimClock.MS;
 
     private final World world;
     private final SimSettings settings;

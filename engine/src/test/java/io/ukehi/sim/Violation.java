@@ -14,12 +14,4 @@ public final class Violation extends AssertionError
     {
         super(rule, cause);
     }
-
-    static void check(final boolean holds, final String rule, final int node, final long value)
-    {
-        if (!holds)
-        {
-            throw new Violation(rule + ": node " + node + ", at " + value);
-        }
-    }
 }

@@ -17,7 +17,7 @@ final class Visitor extends User
     /** Id of the old site's member. */
     static final int OLD_SITE = 40;
 
-    private static final long MAX_DISTANCE_NS = 400 * SimSettings.MS;
+    private static final long MAX_DISTANCE_NS = 400 * SimClock.MS;
 
     private final boolean namesNewSite;
     private UkehiClient client;

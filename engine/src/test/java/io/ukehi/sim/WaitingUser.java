@@ -46,7 +46,7 @@ abstract class WaitingUser extends User
             return;
         }
         busyPolls = 0;
-        wakeAt(world.timeNs() + (workCount > 0 ? SimSettings.MS : tickNs));
+        wakeAt(world.timeNs() + (workCount > 0 ? SimClock.MS : tickNs));
         turns.await();
         if (isInCall && happens(interruptRarity))
         {

@@ -175,10 +175,10 @@ final class Workload
         {
             applied[index] = digest;
             lastAppliedIndex = Math.max(lastAppliedIndex, index);
-            Violation.check(Call.NO_OP == op || history.applied(op, index),
+            Rule.check(Call.NO_OP == op || history.applied(op, index),
                 "a command is applied once, and not if it was rejected", node.id(), index);
         }
-        Violation.check(applied[index] == digest, "every node applies the same and answers the same", node.id(), index);
+        Rule.check(applied[index] == digest, "every node applies the same and answers the same", node.id(), index);
     }
 
     long lastAppliedIndex()
@@ -202,7 +202,7 @@ final class Workload
     /** A node says that a command was not done and never will be. */
     void onRejected(final SimNode node, final int op)
     {
-        Violation.check(history.rejected(op), "what was applied is not called rejected", node.id(), op);
+        Rule.check(history.rejected(op), "what was applied is not called rejected", node.id(), op);
         answer(node, op, History.REJECTED, 0, 0);
     }
 

@@ -285,7 +285,7 @@ public final class World
         {
             stateDigests[(int)index] = stateDigest;
         }
-        Violation.check(stateDigests[(int)index] == stateDigest,
+        Rule.check(stateDigests[(int)index] == stateDigest,
             "replicas that have applied the same have the same state", node.id(), index);
     }
 
@@ -296,7 +296,7 @@ public final class World
             trace.line("  node " + node.id() + " is " + role + " in term " + term +
                 (RaftListener.NO_LEADER == leaderId ? "" : ", leader " + leaderId));
         }
-        Violation.check(!isHalted || Role.LEADER != role,
+        Rule.check(!isHalted || Role.LEADER != role,
             "a group of which a majority is in doubt elects nobody", node.id(), term);
         if (Role.LEADER == role)
         {
