@@ -30,7 +30,9 @@
         <module>engine/records</module>
         <module>engine/typed</module>
         <module>engine/tools</module>
+        <module>engine/simulator</module>
         <module>engine</module>
+        <module>engine/system-tests</module>
         <module>src/integrations/micrometer</module>
         <module>src/integrations/spring-boot</module>
         <module>src/examples</module>
@@ -90,6 +92,7 @@
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-records</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-typed</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-tools</artifactId><version>${project.version}</version></dependency>
+            <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-simulator</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-micrometer</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-api</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-core</artifactId><version>${project.version}</version><type>test-jar</type></dependency>

@@ -69,7 +69,7 @@ step_aeron()
         echo "$said"
         return 1
     fi
-    named_tests engine -Daeron.version="$version" \
+    named_tests engine/system-tests -Daeron.version="$version" \
         -Dtest='io/ukehi/internal/aeron/**/*Test,NodeMembersTest,ClusterGatewayTest'
 }
 
@@ -103,12 +103,15 @@ with_seed()
 }
 swarm()
 {
-    named_tests engine -Dtest=SwarmTest#shouldViolateNoRuleWithFurtherSeeds -Dtest.timeout=1h \
+    named_tests engine/simulator -Dtest=SwarmTest#shouldViolateNoRuleWithFurtherSeeds -Dtest.timeout=1h \
         -Dukehi.sim.seeds=1000 -Dukehi.sim.further.seed="$1"
 }
 step_seeds() { with_seed $((16#$2 + ($1 - 1) * 1000)) swarm; }
-step_faults() { named_tests engine -Dtest=MutantTest#shouldNoticeARuleThatIsBroken -Dukehi.sim.mutants="$1/$FAULT_PARTS"; }
-step_branches() { named_tests engine -Dtest=SwarmTest#shouldReachEveryFaultAndRareBranchWithFixedSeeds; }
+step_faults()
+{
+    named_tests engine/simulator -Dtest=MutantTest#shouldNoticeARuleThatIsBroken -Dukehi.sim.mutants="$1/$FAULT_PARTS"
+}
+step_branches() { named_tests engine/simulator -Dtest=SwarmTest#shouldReachEveryFaultAndRareBranchWithFixedSeeds; }
 
 # Runs a script of src/trials. One that has found something bad has failed, even if it then lacks something.
 trial()

@@ -5,9 +5,9 @@
     <parent><groupId>io.ukehi</groupId><artifactId>ukehi-parent</artifactId><version>0.7.0-SNAPSHOT</version></parent>
     <artifactId>ukehi-engine</artifactId>
     <name>Ukehi engine</name>
-    <description>All modules below this directory in one jar. The simulator and the tests of whole clusters are here too.</description>
+    <description>All modules of the product in one jar. Its test jar has the simulator.</description>
 
-    <properties><maven.test.skip>false</maven.test.skip></properties>
+    <properties><maven.test.skip>false</maven.test.skip><forkCount>1</forkCount></properties>
 
     <dependencies>
         <!-- Their classes go into this jar, so they do not reach programs a second time. -->
@@ -34,17 +34,8 @@
         <dependency><groupId>io.aeron</groupId><artifactId>aeron-cluster</artifactId><optional>true</optional></dependency>
 
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-api</artifactId><type>test-jar</type><scope>test</scope></dependency>
-        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
-        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-transport</artifactId><type>test-jar</type><scope>test</scope></dependency>
-        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-client</artifactId><type>test-jar</type><scope>test</scope></dependency>
-        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-node</artifactId><type>test-jar</type><scope>test</scope></dependency>
-        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-tables</artifactId><type>test-jar</type><scope>test</scope></dependency>
-        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-store</artifactId><type>test-jar</type><scope>test</scope></dependency>
-        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-bridge</artifactId><type>test-jar</type><scope>test</scope></dependency>
-        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-tools</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-simulator</artifactId><scope>test</scope></dependency>
         <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
-        <!-- A database in the process, for the example of a guarded table. -->
-        <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><scope>test</scope></dependency>
     </dependencies>
 
@@ -91,26 +82,6 @@
                         <configuration>
                             <classesDirectory>${project.build.directory}/sources</classesDirectory>
                             <classifier>sources</classifier>
-                        </configuration>
-                    </execution>
-                </executions>
-            </plugin>
-            <plugin>
-                <!-- The tests of the manual run these examples. Their own pom.xml files need an installed Ukehi. -->
-                <groupId>org.codehaus.mojo</groupId>
-                <artifactId>build-helper-maven-plugin</artifactId>
-                <executions>
-                    <execution>
-                        <goals><goal>add-test-source</goal></goals>
-                        <configuration>
-                            <sources>
-                                <source>../src/examples/ledger/src/main/java</source>
-                                <source>../src/examples/ledger/src/test/java</source>
-                                <source>../src/examples/order-book/src/main/java</source>
-                                <source>../src/examples/topic-link/src/main/java</source>
-                                <source>../src/examples/relay-counter/src/main/java</source>
-                                <source>../src/examples/relay-gateway/src/main/java</source>
-                            </sources>
                         </configuration>
                     </execution>
                 </executions>
@@ -168,13 +139,11 @@
                         <configuration>
                             <skip>${maven.test.skip}</skip>
                             <target>
-                                <!-- SimulatorJarTest fails if something is missing here. -->
+                                <!-- SimulatorJarTest fails if a fixture that the simulator uses is missing here. -->
                                 <sync todir="${project.build.directory}/simulator" overwrite="true">
-                                    <fileset dir="${project.build.testOutputDirectory}" includes="io/ukehi/sim/*,io/ukehi/client/SteppedClient*"
-                                             excludes="**/*Test.class,**/*Test$*,**/*Mutant*,**/Swarm.class,**/Swarm$*,**/RepairCluster*"/>
+                                    <fileset dir="simulator/target/classes"/>
                                     <fileset dir="core/target/test-classes" excludes="**/*Test.class,**/*Test$*"
                                              includes="io/ukehi/sim/*,io/ukehi/internal/raft/*,**/RaftInvariants*"/>
-                                    <fileset dir="store/target/test-classes" includes="**/Watches.class"/>
                                     <fileset dir="transport/target/test-classes" includes="**/MemoryOutlet*"/>
                                 </sync>
                             </target>

@@ -14,8 +14,11 @@
 
     <dependencies>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-engine</artifactId></dependency>
-        <!-- The simulator. -->
-        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-engine</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+        <!-- The engine's test jar has these classes too, but only from the phase "package" on. -->
+        <dependency>
+            <groupId>io.ukehi</groupId><artifactId>ukehi-simulator</artifactId>
+            <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
         <dependency><groupId>io.aeron</groupId><artifactId>aeron-cluster</artifactId></dependency>
     </dependencies>
 

@@ -86,6 +86,8 @@ class ArchitectureTest
         .withImportOption(new ImportOption.DoNotIncludeTests())
         // The fixtures of the modules' tests.
         .withImportOption(location -> !location.contains("-tests.jar"))
+        .withImportOption(location -> !location.contains("/simulator/target/") &&
+            !location.contains("/ukehi-simulator-"))
         .importPackages(BASE);
 
     @ParameterizedTest(name = "{0} may use only [{1}] and [{2}]")

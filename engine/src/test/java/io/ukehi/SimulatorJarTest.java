@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The build picks the classes of the simulator's jar by their names. A user has only that jar and the engine's. */
+/** The build picks the fixtures in the simulator's jar by their names. A user has only that jar and the engine's. */
 @Tag("compute")
 class SimulatorJarTest
 {

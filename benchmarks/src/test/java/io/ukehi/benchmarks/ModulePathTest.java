@@ -119,7 +119,7 @@ class ModulePathTest
         write("module-info", MODULE);
         write("Main", MAIN);
         write("EmbeddingExample", Files.readString(
-            Path.of("../engine/src/test/java/io/ukehi/example/EmbeddingExample.java")));
+            Path.of("../engine/system-tests/src/test/java/io/ukehi/example/EmbeddingExample.java")));
         assertEquals("", compile());
 
         final int[] ports = FreePorts.pick(2);

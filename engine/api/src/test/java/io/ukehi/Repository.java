@@ -30,19 +30,31 @@ public final class Repository
         throw new IllegalStateException(start + " is not within a checkout of Ukehi");
     }
 
-    /** The Java files of the engine and of all its modules. The kind is {@code main} or {@code test}. */
+    /**
+     * The Java files of the engine and of all its modules. The kind is {@code main} for the product, or {@code test}
+     * for the tests and the whole simulator.
+     */
     public static List<Path> sources(final String kind)
     {
         final Path engine = ROOT.resolve("engine");
         try (Stream<Path> modules = Files.list(engine))
         {
-            return Stream.concat(Stream.of(engine), modules).map(module -> module.resolve("src/" + kind + "/java"))
+            return Stream.concat(Stream.of(engine), modules).flatMap(module -> directoriesOf(module, kind))
                 .filter(Files::isDirectory).flatMap(Repository::javaFilesIn).sorted().toList();
         }
         catch (final IOException ex)
         {
             throw new UncheckedIOException(ex);
         }
+    }
+
+    private static Stream<Path> directoriesOf(final Path module, final String kind)
+    {
+        if (module.endsWith("simulator"))
+        {
+            return "test".equals(kind) ? Stream.of(module.resolve("src")) : Stream.empty();
+        }
+        return Stream.of(module.resolve("src/" + kind + "/java"));
     }
 
     private static Stream<Path> javaFilesIn(final Path directory)
