@@ -13,7 +13,7 @@ final class ArchiveMember extends SteppedMember
 {
     /** Whether the archiver's thread waits for the archive. */
     boolean isHanging;
-    Ballast machine;
+    PaddedStateMachine machine;
     private final Archives world;
 
     ArchiveMember(final Archives world, final int id, final SimRandom random)
@@ -64,7 +64,7 @@ final class ArchiveMember extends SteppedMember
     @Override
     StateMachine newMachine()
     {
-        machine = new Ballast(Archives.MACHINE, () -> {});
+        machine = new PaddedStateMachine(Archives.MACHINE, () -> {});
         return machine;
     }
 

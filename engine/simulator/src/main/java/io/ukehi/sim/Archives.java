@@ -18,7 +18,8 @@ final class Archives extends SteppedCluster<ArchiveMember>
     static final long STEP_NS = 50 * SimClock.MS;
     static final int SECOND_STEPS = 20;
     static final int SIZE = 3;
-    static final Ballast.Settings MACHINE = new Ballast.Settings(SmallStorage.SEGMENT, true, false);
+    static final PaddedStateMachine.Settings MACHINE =
+        new PaddedStateMachine.Settings(SmallStorage.SEGMENT, true, false);
 
     private static final int SEGMENT = SmallStorage.SEGMENT;
     /** The run passes the end of an hour, at which the archive begins another directory. */
@@ -96,7 +97,7 @@ final class Archives extends SteppedCluster<ArchiveMember>
         rules.checkEnd();
         if (faultCount > 0)
         {
-            FinalCheck.after(this, Ballast.program(MACHINE), archive, leader().machine.position);
+            FinalCheck.after(this, PaddedStateMachine.program(MACHINE), archive, leader().machine.position);
         }
     }
 

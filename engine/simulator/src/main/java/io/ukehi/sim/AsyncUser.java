@@ -29,7 +29,7 @@ abstract class AsyncUser extends User
     private long callbacksDueNs;
     private boolean hasBegunLastCalls;
 
-    AsyncUser(final World world, final int number, final SimRandom random)
+    AsyncUser(final SimWorld world, final int number, final SimRandom random)
     {
         super(world, number, random);
         host.wire.version = MessageHeaderDecoder.SCHEMA_VERSION;

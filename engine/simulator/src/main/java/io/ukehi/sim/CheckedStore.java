@@ -65,7 +65,7 @@ final class CheckedStore extends WrappedMachine implements Services
     /** Members send their capacities. The default depends on the JVM's heap, and a seed's trace must not. */
     private static final long CAPACITY = 1L << 30;
 
-    private final World world;
+    private final SimWorld world;
     private final ExpandableArrayBuffer command = new ExpandableArrayBuffer();
     private final Answer answer = new Answer();
     private final KvReplyDecoder decoder = new KvReplyDecoder();
@@ -73,7 +73,7 @@ final class CheckedStore extends WrappedMachine implements Services
     private final List<String> published = new ArrayList<>();
     private long index;
 
-    CheckedStore(final World world)
+    CheckedStore(final SimWorld world)
     {
         super(new KvStateMachine(CAPACITY));
         this.world = world;

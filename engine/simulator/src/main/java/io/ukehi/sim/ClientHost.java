@@ -20,7 +20,7 @@ final class ClientHost
     final ClientWire wire;
     final SimClock clock;
     String processName = "a simulated process";
-    private final World world;
+    private final SimWorld world;
     private final User user;
     private final SimRandom random;
     private Port port;
@@ -30,7 +30,7 @@ final class ClientHost
     private long cutUntilNs;
     private long distanceNs;
 
-    ClientHost(final World world, final User user, final SimRandom random)
+    ClientHost(final SimWorld world, final User user, final SimRandom random)
     {
         this.world = world;
         this.user = user;

@@ -19,7 +19,7 @@ final class ClientNetwork
     /** As much shorter than the real ones as messages are here. */
     final TermLengths terms;
     private final int bufferLength;
-    private final World world;
+    private final SimWorld world;
     private final SimSettings settings;
     private final SimRandom random;
     private final Map<String, Station> stations = new HashMap<>();
@@ -27,7 +27,7 @@ final class ClientNetwork
     private final Map<String, Station> strangers = new HashMap<>();
     private int lastImage;
 
-    ClientNetwork(final World world, final SimRandom random)
+    ClientNetwork(final SimWorld world, final SimRandom random)
     {
         this.world = world;
         this.settings = world.settings();

@@ -53,7 +53,7 @@ final class ClientWire
     /** Of the last command that the client has sent. */
     private long sentClientId;
     private long sentSessionId;
-    private final World world;
+    private final SimWorld world;
     private final User user;
     private final SimRandom random;
     private final boolean isShortOfCredit;
@@ -61,7 +61,7 @@ final class ClientWire
     private final CommandRecordDecoder record = new CommandRecordDecoder();
     private final MessageSeal seal = new MessageSeal();
 
-    ClientWire(final World world, final User user, final SimRandom random)
+    ClientWire(final SimWorld world, final User user, final SimRandom random)
     {
         this.world = world;
         this.user = user;

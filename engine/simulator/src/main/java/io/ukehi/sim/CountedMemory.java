@@ -16,12 +16,12 @@ final class CountedMemory
 
     final BufferPool requestPool;
     final BufferPool replyPool;
-    private final World world;
+    private final SimWorld world;
     private final Station station;
     private final ClientStreams streams;
     private final long poolLength;
 
-    CountedMemory(final World world, final Station station, final SimRandom random)
+    CountedMemory(final SimWorld world, final Station station, final SimRandom random)
     {
         this.world = world;
         this.station = station;

@@ -17,7 +17,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Damages durable data on the disk of a node that is down, at any place and in any way of a real disk, and knows the
  * damaged nodes. Ukehi promises that every committed entry is safe while fewer than half of the nodes may have lost
  * something, because each majority of the others has an intact copy. Damage stays below that limit. If it exceeds the
- * limit at the end of a simulation ({@link World}), the cluster must halt.
+ * limit at the end of a simulation ({@link SimWorld}), the cluster must halt.
  * <p>
  * If an operator repairs ({@code REFUSE_START}, or a node without peers), only one node is damaged at a time.
  * <p>
@@ -46,7 +46,7 @@ final class DiskDamage
 
     private static final Before UNSYNCED = new Before("", new byte[0]);
 
-    private final World world;
+    private final SimWorld world;
     private final SimSettings settings;
     private final SimRandom random;
     /** By id, of nodes that were struck and have not started since: what was there. */
@@ -54,7 +54,7 @@ final class DiskDamage
     /** By id, of nodes of which a copy was struck and that have not started since: the other copy is needed. */
     private final Before[] copyStruck;
 
-    DiskDamage(final World world, final SimRandom random)
+    DiskDamage(final SimWorld world, final SimRandom random)
     {
         this.world = world;
         this.settings = world.settings();

@@ -9,11 +9,11 @@ import org.agrona.DirectBuffer;
 /** Throws on all nodes at the commands that the {@link Workload} or the {@link Users} doom, which fail alone. */
 final class FailingMachine extends WrappedMachine
 {
-    private final World world;
+    private final SimWorld world;
     /** Any other exception may be a violation, and must end the run. */
     private boolean isPlanned;
 
-    FailingMachine(final StateMachine machine, final World world)
+    FailingMachine(final StateMachine machine, final SimWorld world)
     {
         super(machine);
         this.world = world;

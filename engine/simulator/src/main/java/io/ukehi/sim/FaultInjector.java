@@ -22,27 +22,27 @@ final class FaultInjector
     /** So much likelier than the fault that nobody should notice is every other one. */
     private static final int WEIGHT = 4;
 
-    /** Number of an act outside every plot: an isolated node may return. */
+    /** Number of an act outside every sequence: an isolated node may return. */
     private static final long LET_BACK = 0;
 
-    private final World world;
+    private final SimWorld world;
     private final SimSettings settings;
     private final SimRandom random;
     private final List<SimNode> full = new ArrayList<>();
     private final DiskDamage damage;
-    private final Plots plots;
+    private final FaultSequences sequences;
     /** Who is away until what it lacks is given up by the others; null if nobody is. */
     private SimNode away;
     private long awaySinceIndex;
     private long awayUntilNs;
 
-    FaultInjector(final World world, final SimRandom random)
+    FaultInjector(final SimWorld world, final SimRandom random)
     {
         this.world = world;
         this.settings = world.settings();
         this.random = random;
         this.damage = new DiskDamage(world, random.split(1));
-        this.plots = new Plots(world, random.split(2));
+        this.sequences = new FaultSequences(world, random.split(2));
     }
 
     long nextNs()
@@ -92,7 +92,7 @@ final class FaultInjector
             final SimNode leader = world.leader();
             if (null != leader)
             {
-                plots.begin(leader);
+                sequences.begin(leader);
             }
         }
         else
@@ -107,7 +107,7 @@ final class FaultInjector
     {
         if (LET_BACK != number)
         {
-            plots.onAct(number);
+            sequences.onAct(number);
             return;
         }
         letBack();
@@ -218,7 +218,7 @@ final class FaultInjector
             // What comes of it takes a snapshot that is received whole.
             return;
         }
-        plots.onReceived(node);
+        sequences.onReceived(node);
         if (!world.isHealed() && settings.crashWeight > 0 && 0 == random.nextInt(node.isAstray() ? 2 : 6))
         {
             node.disk().plan(
@@ -406,9 +406,9 @@ final class FaultInjector
         }
     }
 
-    Plots plots()
+    FaultSequences sequences()
     {
-        return plots;
+        return sequences;
     }
 
     DiskDamage damage()
@@ -416,7 +416,7 @@ final class FaultInjector
         return damage;
     }
 
-    /** The weather clears up for good. */
+    /** The faults end for good. */
     void calm()
     {
         full.clear();

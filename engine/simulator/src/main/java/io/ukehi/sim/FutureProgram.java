@@ -26,7 +26,7 @@ final class FutureProgram extends AsyncUser
     private int lastCommands = 3;
     private boolean hasLastAnswer;
 
-    FutureProgram(final World world, final int number, final SimRandom random)
+    FutureProgram(final SimWorld world, final int number, final SimRandom random)
     {
         super(world, number, random);
         subscriber = Subscriber.ofTopic(this, random.nextInt(Subscribers.TOPICS));

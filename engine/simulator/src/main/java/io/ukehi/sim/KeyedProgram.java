@@ -17,7 +17,7 @@ final class KeyedProgram extends MortalProgram
     private final RequestKeys keys;
     private ReplyCode lastCode;
 
-    KeyedProgram(final World world, final int number, final SimRandom random)
+    KeyedProgram(final SimWorld world, final int number, final SimRandom random)
     {
         super(world, number, random);
         keys = world.keys();

@@ -19,13 +19,13 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class KvDialect implements Dialect
 {
     private final int maxValueLength;
-    private final World world;
+    private final SimWorld world;
     private final UnsafeBuffer key = new UnsafeBuffer(new byte[1]);
     private final UnsafeBuffer value = new UnsafeBuffer(new byte[1024]);
     private final UnsafeBuffer expected = new UnsafeBuffer(new byte[1024]);
     private final KvReplyDecoder decoder = new KvReplyDecoder();
 
-    KvDialect(final World world)
+    KvDialect(final SimWorld world)
     {
         this.world = world;
         this.maxValueLength = world.settings().maxValueLength;
@@ -37,7 +37,7 @@ final class KvDialect implements Dialect
         final StateMachine store = new CheckedStore(world);
         final long longestTimerNs = 4 * world.settings().electionMaxNs;
         final StateMachine timed = new TimedMachine(new PushingMachine(store, world.subscribers()), longestTimerNs);
-        return new FailingMachine(new Doorman(new OnceMachine(timed, world), world), world);
+        return new FailingMachine(new SessionClosingMachine(new OnceMachine(timed, world), world), world);
     }
 
     /** A CAS with two of the longest values. */

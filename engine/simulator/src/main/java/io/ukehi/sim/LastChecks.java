@@ -22,12 +22,12 @@ final class LastChecks
     /** A user may rest several times, wait for a timeout, and wait for the sessions of others to expire. */
     private static final long USERS_TIMEOUT_NS = 120_000 * SimClock.MS;
 
-    private final World world;
+    private final SimWorld world;
     private final SimSettings settings;
     private final SimRandom random;
     private long targetIndex;
 
-    LastChecks(final World world, final SimRandom random)
+    LastChecks(final SimWorld world, final SimRandom random)
     {
         this.world = world;
         this.settings = world.settings();

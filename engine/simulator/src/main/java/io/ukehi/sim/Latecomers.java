@@ -21,7 +21,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class Latecomers
 {
-    private final World world;
+    private final SimWorld world;
     private final SimSettings settings;
     private final SimRandom random;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
@@ -51,7 +51,7 @@ final class Latecomers
     {
     }
 
-    Latecomers(final World world, final SimRandom random)
+    Latecomers(final SimWorld world, final SimRandom random)
     {
         this.world = world;
         this.settings = world.settings();

@@ -25,7 +25,7 @@ final class LockHolder
     }
 
     private final Program program;
-    private final World world;
+    private final SimWorld world;
     private final List<LockHolder> all;
     private final long leaseNs;
     private final boolean hasLease;

@@ -37,7 +37,7 @@ final class LogReader extends User
     /** Whether the subscriber has a position of another history, and was not told yet. */
     private boolean isForeign;
 
-    LogReader(final World world, final int number, final SimRandom random)
+    LogReader(final SimWorld world, final int number, final SimRandom random)
     {
         super(world, number, random);
     }

@@ -3,7 +3,7 @@ package io.ukehi.sim;
 /** Some commands take long on every member that applies them. */
 final class LongCommands
 {
-    private final World world;
+    private final SimWorld world;
     private final SimRandom random;
     private int count;
     private long lengthNs;
@@ -14,7 +14,7 @@ final class LongCommands
     private long leaders;
     private long leadersBefore;
 
-    LongCommands(final World world, final SimRandom random)
+    LongCommands(final SimWorld world, final SimRandom random)
     {
         this.world = world;
         this.random = random;

@@ -19,9 +19,9 @@ final class LongReplies extends WrappedMachine
     private static final long MARK = -2;
     private static final int REQUEST_LENGTH = 2 * Long.BYTES;
 
-    private final World world;
+    private final SimWorld world;
 
-    LongReplies(final StateMachine machine, final World world)
+    LongReplies(final StateMachine machine, final SimWorld world)
     {
         super(machine);
         this.world = world;

@@ -19,7 +19,7 @@ final class MemberChanges
     private static final int NOBODY = 60;
     private static final int MAX_VOTERS = 5;
 
-    private final World world;
+    private final SimWorld world;
     private final SimSettings settings;
     private final SimRandom random;
     private final Configuration first;
@@ -31,7 +31,7 @@ final class MemberChanges
     /** By node: the index of the snapshot checked last. */
     private final long[] checkedSnapshots;
 
-    MemberChanges(final World world, final SimRandom random)
+    MemberChanges(final SimWorld world, final SimRandom random)
     {
         this.world = world;
         this.settings = world.settings();
@@ -223,7 +223,7 @@ final class MemberChanges
         Rule.check(!configuration.isVoter(NOBODY), "who never catches up does not vote", node.id(), index);
         if (configuration.isJoint() && node.isLeader())
         {
-            world.faults().plots().onJoint(node, configuration);
+            world.faults().sequences().onJoint(node, configuration);
         }
     }
 

@@ -35,7 +35,7 @@ final class MixUps implements Simulation
 
     static final int MAX_MEMBERS = 5;
     private static final long STEP_NS = 2 * SimClock.MS;
-    private static final long TIMEOUT_NS = 40 * Machine.ELECTION_MAX_NS;
+    private static final long TIMEOUT_NS = 40 * MixUpHost.ELECTION_MAX_NS;
 
     private record Message(long dueNs, long order, int from, int to, byte[] bytes)
     {
@@ -47,16 +47,16 @@ final class MixUps implements Simulation
     }
 
     private final SimRandom random;
-    private final List<Machine> machines = new ArrayList<>();
+    private final List<MixUpHost> machines = new ArrayList<>();
     private final PriorityQueue<Message> messages = new PriorityQueue<>(
         Comparator.comparingLong(Message::dueNs).thenComparingLong(Message::order));
     private final List<Copy> copies = new ArrayList<>();
     /** By cluster: the command at each index, the highest index acknowledged in each term, and who led which term. */
     private final Map<Long, Map<Long, Long>> committed = new HashMap<>();
     private final Map<Long, Map<Long, Long>> acknowledged = new HashMap<>();
-    private final Map<Long, Map<Long, Machine>> leaders = new HashMap<>();
+    private final Map<Long, Map<Long, MixUpHost>> leaders = new HashMap<>();
     /** Machines whose directory is an older copy that has not caught up. */
-    private final Set<Machine> restored = new HashSet<>();
+    private final Set<MixUpHost> restored = new HashSet<>();
     private final boolean isEqualLists;
     /** The setting with which an image of a volume is as safe as a copy of files. */
     final boolean isWitnessRequired;
@@ -98,7 +98,7 @@ final class MixUps implements Simulation
             {
                 settings[other] = first + other;
             }
-            machines.add(new Machine(this, first + id, id, settings, random.split(first + id)));
+            machines.add(new MixUpHost(this, first + id, id, settings, random.split(first + id)));
         }
     }
 
@@ -119,14 +119,14 @@ final class MixUps implements Simulation
             }
             for (int i = 0; i < ACTS; i++)
             {
-                pass(random.nextLong(4 * Machine.ELECTION_MAX_NS));
+                pass(random.nextLong(4 * MixUpHost.ELECTION_MAX_NS));
                 act();
             }
             machines.stream().filter(machine -> !machine.isUp()).forEach(this::start);
-            pass(Machine.BOOTSTRAP_NS + TIMEOUT_NS);
+            pass(MixUpHost.BOOTSTRAP_NS + TIMEOUT_NS);
             if (!isStruck && isEqualLists)
             {
-                Rule.check(machines.stream().anyMatch(Machine::isLeader),
+                Rule.check(machines.stream().anyMatch(MixUpHost::isLeader),
                     "members that have lost nothing elect a leader", 0, timeNs);
             }
         }
@@ -147,13 +147,13 @@ final class MixUps implements Simulation
     void runWithLateVotes()
     {
         machines.forEach(this::start);
-        pass(Machine.BOOTSTRAP_NS + TIMEOUT_NS);
-        final Machine leader = awaitRole(Role.LEADER);
+        pass(MixUpHost.BOOTSTRAP_NS + TIMEOUT_NS);
+        final MixUpHost leader = awaitRole(Role.LEADER);
         leader.kill();
         start(leader);
-        final Machine candidate = awaitRole(Role.CANDIDATE);
+        final MixUpHost candidate = awaitRole(Role.CANDIDATE);
         final List<Message> late = new ArrayList<>();
-        for (long ns = 0; ns < Machine.ELECTION_MIN_NS / 2; ns += STEP_NS)
+        for (long ns = 0; ns < MixUpHost.ELECTION_MIN_NS / 2; ns += STEP_NS)
         {
             messages.stream().filter(message -> candidate.address == message.to).forEach(late::add);
             messages.removeAll(late);
@@ -166,12 +166,12 @@ final class MixUps implements Simulation
         pass(TIMEOUT_NS);
     }
 
-    private Machine awaitRole(final Role role)
+    private MixUpHost awaitRole(final Role role)
     {
         for (long ns = 0; ns < TIMEOUT_NS; ns += STEP_NS)
         {
             pass(STEP_NS);
-            for (final Machine machine : machines)
+            for (final MixUpHost machine : machines)
             {
                 if (role == machine.replica().raft().role())
                 {
@@ -182,7 +182,7 @@ final class MixUps implements Simulation
         throw new IllegalStateException("no member became " + role + " " + describe());
     }
 
-    private void start(final Machine machine)
+    private void start(final MixUpHost machine)
     {
         try
         {
@@ -207,13 +207,13 @@ final class MixUps implements Simulation
             while (!messages.isEmpty() && messages.peek().dueNs <= timeNs)
             {
                 final Message message = messages.poll();
-                final Machine to = machines.get(message.to - 1);
+                final MixUpHost to = machines.get(message.to - 1);
                 if (to.isUp() && !to.isSuspended)
                 {
                     guarded(to, () -> to.hear(message.bytes));
                 }
             }
-            for (final Machine machine : machines)
+            for (final MixUpHost machine : machines)
             {
                 if (machine.isSuspended)
                 {
@@ -240,7 +240,7 @@ final class MixUps implements Simulation
     /** The wait for witnesses hides most effects of a copy that nobody notices, so this checks the notice itself. */
     private void checkRestoredCopy()
     {
-        final Machine copy = null == unnoticed ? null : machines.get(unnoticed.address - 1);
+        final MixUpHost copy = null == unnoticed ? null : machines.get(unnoticed.address - 1);
         if (null == copy || !copy.isUp() || 0 != copy.replica().raft().doubtfulTo())
         {
             unnoticed = null;
@@ -251,7 +251,7 @@ final class MixUps implements Simulation
     }
 
     /** A node that learns that another has its id ends; nothing else may end one. */
-    private void guarded(final Machine machine, final Runnable step)
+    private void guarded(final MixUpHost machine, final Runnable step)
     {
         try
         {
@@ -279,36 +279,36 @@ final class MixUps implements Simulation
      */
     private void forgetBehindTheBackOfAMinority()
     {
-        pass(0 == random.nextInt(8) ? 0 : random.nextLong(4 * Machine.ELECTION_MAX_NS));
-        final List<Machine> members = new ArrayList<>(machines.subList(0, size));
+        pass(0 == random.nextInt(8) ? 0 : random.nextLong(4 * MixUpHost.ELECTION_MAX_NS));
+        final List<MixUpHost> members = new ArrayList<>(machines.subList(0, size));
         Collections.rotate(members, random.nextInt(size));
-        final Machine forgetful = members.getLast();
-        final List<Machine> minority = members.subList(0, (size - 1) / 2);
+        final MixUpHost forgetful = members.getLast();
+        final List<MixUpHost> minority = members.subList(0, (size - 1) / 2);
         final SimDisk image = forgetful.disk.afterKill();
         if (random.nextBoolean())
         {
             forgetful.kill();
             start(forgetful);
-            pass(random.nextLong(2 * Machine.ELECTION_MAX_NS));
+            pass(random.nextLong(2 * MixUpHost.ELECTION_MAX_NS));
         }
         minority.forEach(machine -> machine.isSuspended = true);
-        pass(5 * Machine.ELECTION_MAX_NS);
+        pass(5 * MixUpHost.ELECTION_MAX_NS);
         members.forEach(machine -> tell("before the majority is killed", machine));
-        members.stream().filter(machine -> !machine.isSuspended || 0 == random.nextInt(3)).forEach(Machine::kill);
+        members.stream().filter(machine -> !machine.isSuspended || 0 == random.nextInt(3)).forEach(MixUpHost::kill);
         final boolean isLost = 0 == random.nextInt(3);
         isStruck = isLost;
         forgetful.disk = isLost ? new SimDisk() : image;
         forgetful.origin += isWitnessRequired ? 0 : 1;
         start(forgetful);
         tell(isLost ? "disk lost" : "older copy", forgetful);
-        pass(Machine.ELECTION_MIN_NS);
+        pass(MixUpHost.ELECTION_MIN_NS);
         minority.forEach(machine -> machine.isSuspended = false);
         minority.stream().filter(machine -> !machine.isUp()).forEach(this::start);
-        pass(random.nextLong(3 * Machine.WITNESS_NS));
+        pass(random.nextLong(3 * MixUpHost.WITNESS_NS));
         members.stream().filter(machine -> !machine.isUp()).forEach(this::start);
-        for (long ns = 0; !isLost && !forgetful.isSure() && ns < TIMEOUT_NS; ns += Machine.ELECTION_MIN_NS)
+        for (long ns = 0; !isLost && !forgetful.isSure() && ns < TIMEOUT_NS; ns += MixUpHost.ELECTION_MIN_NS)
         {
-            pass(Machine.ELECTION_MIN_NS);
+            pass(MixUpHost.ELECTION_MIN_NS);
         }
         Rule.check(isLost || forgetful.isSure(), "an older copy votes again when all members are up",
             forgetful.address, timeNs);
@@ -317,7 +317,7 @@ final class MixUps implements Simulation
     private void act()
     {
         unnoticed = null;
-        final Machine machine = machines.get(random.nextInt(machines.size()));
+        final MixUpHost machine = machines.get(random.nextInt(machines.size()));
         if (machine.isUp())
         {
             if (random.nextInt(3) > 0)
@@ -327,7 +327,7 @@ final class MixUps implements Simulation
             }
             return;
         }
-        restored.removeIf(Machine::isSure);
+        restored.removeIf(MixUpHost::isSure);
         switch (random.nextInt(9))
         {
             case 0 -> lose(machine);
@@ -345,7 +345,7 @@ final class MixUps implements Simulation
         if (restored.contains(machine) && random.nextInt(2) > 0)
         {
             // Its vote is needed, perhaps for one that was down while the leader acknowledged more.
-            machines.stream().filter(Machine::isLeader).forEach(leader ->
+            machines.stream().filter(MixUpHost::isLeader).forEach(leader ->
             {
                 tell("killed", leader);
                 leader.kill();
@@ -353,12 +353,12 @@ final class MixUps implements Simulation
         }
     }
 
-    private void tell(final String what, final Machine machine)
+    private void tell(final String what, final MixUpHost machine)
     {
         story.append("\n  ").append(timeNs / SimClock.MS).append(" ms ").append(what).append(": ").append(machine);
     }
 
-    private void lose(final Machine machine)
+    private void lose(final MixUpHost machine)
     {
         tell("disk lost", machine);
         isStruck = true;
@@ -366,7 +366,7 @@ final class MixUps implements Simulation
     }
 
     /** The log's files are gone, and nothing else. */
-    private void cleanUp(final Machine machine)
+    private void cleanUp(final MixUpHost machine)
     {
         tell("log files lost", machine);
         isStruck = true;
@@ -383,7 +383,7 @@ final class MixUps implements Simulation
      * Only where all others remember that there was a later run: what nobody remembers, nobody can miss. A member that
      * is alone goes on from its backup.
      */
-    private void restore(final Machine machine)
+    private void restore(final MixUpHost machine)
     {
         if (machine.isAlone() || !restored.isEmpty())
         {
@@ -406,7 +406,7 @@ final class MixUps implements Simulation
     }
 
     /** Two members with one id in two clusters. */
-    private void swap(final Machine one, final Machine other)
+    private void swap(final MixUpHost one, final MixUpHost other)
     {
         if (one != other && one.memberId == other.memberId && !other.isUp())
         {
@@ -419,14 +419,14 @@ final class MixUps implements Simulation
         }
     }
 
-    void onRoleChange(final Machine machine, final Role role, final long term)
+    void onRoleChange(final MixUpHost machine, final Role role, final long term)
     {
         final long identity = machine.replica().raft().clusterIdentity();
         if (Role.LEADER != role || 0 == identity)
         {
             return;
         }
-        final Machine before = leaders.computeIfAbsent(identity, id -> new HashMap<>()).putIfAbsent(term, machine);
+        final MixUpHost before = leaders.computeIfAbsent(identity, id -> new HashMap<>()).putIfAbsent(term, machine);
         Rule.check(null == before || before == machine, "a term of a cluster has one leader",
             machine.address, term);
         // A suspended candidate may get its last vote after a later term has begun. It commits nothing, and the rules
@@ -448,7 +448,7 @@ final class MixUps implements Simulation
         return highest;
     }
 
-    void onCommitted(final Machine machine, final long index, final long command, final boolean isAcknowledged)
+    void onCommitted(final MixUpHost machine, final long index, final long command, final boolean isAcknowledged)
     {
         final long identity = machine.replica().raft().clusterIdentity();
         Rule.check(0 != identity, "what is committed belongs to a cluster", machine.address, index);
@@ -466,13 +466,13 @@ final class MixUps implements Simulation
      * A leader has written the first entry of a cluster. No member that was up beside it for long enough to say so
      * belongs to another cluster, and it has waited for those that were down all the time.
      */
-    void onBegun(final Machine leader)
+    void onBegun(final MixUpHost leader)
     {
-        final long sinceNs = timeNs - 20 * Machine.INTRODUCTION_NS;
-        final boolean hasWaited = timeNs - leader.runNs >= Machine.BOOTSTRAP_NS;
+        final long sinceNs = timeNs - 20 * MixUpHost.INTRODUCTION_NS;
+        final boolean hasWaited = timeNs - leader.runNs >= MixUpHost.BOOTSTRAP_NS;
         for (int id = 1; id < leader.settings.length; id++)
         {
-            final Machine other = leader.settings[id] > 0 ? machines.get(leader.settings[id] - 1) : leader;
+            final MixUpHost other = leader.settings[id] > 0 ? machines.get(leader.settings[id] - 1) : leader;
             Rule.check(other == leader || !other.isUp() || other.runNs > sinceNs || leader.runNs > sinceNs ||
                 0 == other.replica().raft().clusterIdentity() ||
                 other.replica().raft().clusterIdentity() == leader.replica().raft().clusterIdentity(),

@@ -28,7 +28,7 @@ abstract class MortalProgram extends WaitingUser implements ReplyListener
     private final int endRarity;
     private int processCount;
 
-    MortalProgram(final World world, final int number, final SimRandom random)
+    MortalProgram(final SimWorld world, final int number, final SimRandom random)
     {
         super(world, number, random);
         host.wire.version = MessageHeaderDecoder.SCHEMA_VERSION;

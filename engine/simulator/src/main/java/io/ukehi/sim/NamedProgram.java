@@ -23,7 +23,7 @@ final class NamedProgram extends MortalProgram
     private long lastNumber;
     private int committedCount;
 
-    NamedProgram(final World world, final int number, final SenderNames.Name name, final SimRandom random)
+    NamedProgram(final SimWorld world, final int number, final SenderNames.Name name, final SimRandom random)
     {
         super(world, number, random);
         this.names = world.names();

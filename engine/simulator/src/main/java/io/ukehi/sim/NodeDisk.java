@@ -17,7 +17,7 @@ final class NodeDisk implements SimDiskFaults
         }
     }
 
-    private final World world;
+    private final SimWorld world;
     private final SimNode node;
     /** Files of snapshots that the present run has read, with the offset of a wrong byte, or -1. */
     private final Map<byte[], Integer> wrongBytes = new IdentityHashMap<>();
@@ -30,7 +30,7 @@ final class NodeDisk implements SimDiskFaults
     private boolean isDead;
     private boolean hasFailed;
 
-    NodeDisk(final World world, final SimNode node)
+    NodeDisk(final SimWorld world, final SimNode node)
     {
         this.world = world;
         this.node = node;

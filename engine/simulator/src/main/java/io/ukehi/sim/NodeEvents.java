@@ -6,14 +6,14 @@ import io.ukehi.statemachine.UnknownRulesException;
 /** Lets the nodes act: when they hear something, and when the next cycle or flush is due. */
 final class NodeEvents
 {
-    private final World world;
+    private final SimWorld world;
     private final SimSettings settings;
     private final SimRandom random;
     /** Messages that were sent before this place in the order of events never arrive. */
     private long lostBefore;
     private RunningMember acting;
 
-    NodeEvents(final World world, final SimRandom random)
+    NodeEvents(final SimWorld world, final SimRandom random)
     {
         this.world = world;
         this.settings = world.settings();

@@ -18,10 +18,10 @@ import org.agrona.DirectBuffer;
  */
 final class NodeListener extends ClientReplies
 {
-    private final World world;
+    private final SimWorld world;
     private final SimNode node;
 
-    NodeListener(final World world, final SimNode node)
+    NodeListener(final SimWorld world, final SimNode node)
     {
         super(() -> node.frontend().frontend);
         this.world = world;

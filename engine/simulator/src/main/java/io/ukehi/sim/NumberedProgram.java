@@ -25,7 +25,7 @@ final class NumberedProgram extends AsyncUser
     private int lastCommands = 2;
     private boolean hasLastTurn;
 
-    NumberedProgram(final World world, final int number, final SenderNames.Name name, final SimRandom random)
+    NumberedProgram(final SimWorld world, final int number, final SenderNames.Name name, final SimRandom random)
     {
         super(world, number, random);
         this.names = world.names();

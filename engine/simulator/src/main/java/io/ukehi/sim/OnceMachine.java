@@ -21,9 +21,9 @@ final class OnceMachine extends WrappedMachine
     private static final long MARK = -3;
     private static final int REPLY_LENGTH_OFFSET = 2 * Long.BYTES;
 
-    private final World world;
+    private final SimWorld world;
 
-    OnceMachine(final StateMachine machine, final World world)
+    OnceMachine(final StateMachine machine, final SimWorld world)
     {
         super(machine);
         this.world = world;

@@ -34,7 +34,7 @@ final class OtherCluster implements StateMachine
      * and may open a session here. It never uses that session.
      */
     boolean isMistakenForMember;
-    private final World world;
+    private final SimWorld world;
     private final SimFrontend frontend;
     private final Replica replica;
     private long wakeNs = Station.NEVER;
@@ -44,7 +44,7 @@ final class OtherCluster implements StateMachine
      * @param isBegun  whether it has an identity. If not, the first client would begin it.
      */
     OtherCluster(
-        final World world, final int placeId, final int memberId, final boolean isBegun, final SimRandom random)
+        final SimWorld world, final int placeId, final int memberId, final boolean isBegun, final SimRandom random)
     {
         this.world = world;
         this.placeId = placeId;

@@ -161,7 +161,7 @@ final class ProcedureMember extends SteppedMember
         final Raft raft = replica.raft();
         if (raft.snapshots().installedIndex() > installedIndex)
         {
-            Rule.check(raft.term() != installedTerm || installedBeginStep <= world.weather.lastStormStep ||
+            Rule.check(raft.term() != installedTerm || installedBeginStep <= world.faults.lastStormStep ||
                 world.has(Feature.TIGHT_DISKS), "one snapshot is enough for a member that comes closer", id,
                 raft.snapshots().installedIndex());
             installedIndex = raft.snapshots().installedIndex();

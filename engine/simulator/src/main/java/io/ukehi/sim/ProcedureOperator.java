@@ -78,7 +78,7 @@ final class ProcedureOperator
     {
         world.say("the operator " + procedure);
         holders.loadSteps = random.between(10, random.nextBoolean() ? 60 : 200);
-        world.weather.change(isDestructive);
+        world.faults.change(isDestructive);
     }
 
     /** Waits for rest, replaces the members whose messages ask for that, and checks the states. */

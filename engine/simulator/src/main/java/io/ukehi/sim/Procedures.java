@@ -14,7 +14,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * A small simulation in which features meet. Each cluster draws its {@link Feature features} independently. Its
  * {@link ProcedureOperator operator} then carries out the manual's procedures in a random order, under load and
- * {@link Weather faults}. After each one, all members must have one state with every acknowledged result. The
+ * {@link ProcedureFaults faults}. After each one, all members must have one state with every acknowledged result. The
  * {@link FinalCheck} ends the run.
  * <p>
  * The operator meets a bug, releases a build that cannot repeat the past, raises the version, changes the past, and
@@ -50,7 +50,7 @@ final class Procedures extends SteppedCluster<ProcedureMember>
     /** Null if the cluster has none. */
     final SimArchive archive;
     final AccountHolders holders;
-    final Weather weather;
+    final ProcedureFaults faults;
     final ProcedureOperator operator;
     private final Set<Feature> features = EnumSet.noneOf(Feature.class);
 
@@ -70,7 +70,7 @@ final class Procedures extends SteppedCluster<ProcedureMember>
         policy = drawPolicy();
         archive = has(Feature.ARCHIVE) ? new SimArchive(random.split(0)) : null;
         holders = new AccountHolders(this, random.split(-1));
-        weather = new Weather(this, random.split(-2));
+        faults = new ProcedureFaults(this, random.split(-2));
         operator = new ProcedureOperator(this, random.split(-3));
     }
 
@@ -120,7 +120,7 @@ final class Procedures extends SteppedCluster<ProcedureMember>
     void afterStep()
     {
         holders.loadSteps = Math.max(0, holders.loadSteps - 1);
-        weather.onStep();
+        faults.onStep();
         operator.onStep();
     }
 

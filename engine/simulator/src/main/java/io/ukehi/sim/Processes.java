@@ -7,11 +7,11 @@ import io.ukehi.statemachine.UnknownRulesException;
 /** Starts and ends the processes of the nodes. One that has ended starts again some time later. */
 final class Processes
 {
-    private final World world;
+    private final SimWorld world;
     private final SimSettings settings;
     private final SimRandom random;
 
-    Processes(final World world, final SimRandom random)
+    Processes(final SimWorld world, final SimRandom random)
     {
         this.world = world;
         this.settings = world.settings();

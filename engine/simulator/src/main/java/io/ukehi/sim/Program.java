@@ -42,7 +42,7 @@ final class Program extends WaitingUser
     /** Whether the healthy cluster has committed a command of the present client. */
     private boolean isProven;
 
-    Program(final World world, final int number, final boolean wantsLock, final SimRandom random)
+    Program(final SimWorld world, final int number, final boolean wantsLock, final SimRandom random)
     {
         super(world, number, random);
         watcher = world.dialect().isKeyValue() && host.wire.hasSubscriptions() && random.nextInt(4) > 0 ?

@@ -18,7 +18,7 @@ final class Readers
     private static final Consistency[] CONSISTENCIES =
         {Consistency.LINEARIZABLE, Consistency.LEASE, Consistency.FOLLOWER, Consistency.STALE};
 
-    private final World world;
+    private final SimWorld world;
     private final SimSettings settings;
     private final SimRandom random;
     private final History history;
@@ -43,7 +43,7 @@ final class Readers
     private int answeredLast;
     private int[] lastAsked = {};
 
-    Readers(final World world, final SimRandom random)
+    Readers(final SimWorld world, final SimRandom random)
     {
         this.world = world;
         this.settings = world.settings();

@@ -16,7 +16,7 @@ final class RebootMember extends SteppedMember
 {
     /** The indexes of the snapshots that this member has begun. */
     final TreeSet<Long> taken = new TreeSet<>();
-    Ballast machine;
+    PaddedStateMachine machine;
     private final Reboots world;
     private final RebootSettings settings;
     private boolean mayHaveGrown;
@@ -70,7 +70,7 @@ final class RebootMember extends SteppedMember
     @Override
     StateMachine newMachine()
     {
-        machine = new Ballast(settings.machine(), this::beforeFreezing);
+        machine = new PaddedStateMachine(settings.machine(), this::beforeFreezing);
         return machine;
     }
 

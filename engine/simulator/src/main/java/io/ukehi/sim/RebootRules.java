@@ -76,7 +76,7 @@ final class RebootRules
     /** A member begins a snapshot. */
     void checkSnapshot(final RebootMember member)
     {
-        final Ballast machine = member.machine;
+        final PaddedStateMachine machine = member.machine;
         // The first common index does not wait for bytes, and the next one may come after half of them.
         final long written = (member.taken.size() - (settings.hasDigest() ? 1L : 2L)) * settings.stateLength();
         Rule.check(written <= (settings.isDiskSmall() ? 2 : 1) * machine.position,

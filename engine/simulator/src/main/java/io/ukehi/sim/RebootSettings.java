@@ -79,8 +79,8 @@ record RebootSettings(
         return SmallStorage.policy(entries);
     }
 
-    Ballast.Settings machine()
+    PaddedStateMachine.Settings machine()
     {
-        return new Ballast.Settings(stateLength, hasDigest, isPausing);
+        return new PaddedStateMachine.Settings(stateLength, hasDigest, isPausing);
     }
 }

@@ -10,8 +10,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * snapshots. Under a steady load a member reboots or joins, and must catch up. {@link RebootRules} judges each step.
  * <p>
  * It has 3 or 5 members, and a state of up to 20 segments. The state machine may lack a digest, or pause during a
- * snapshot. The leader may change during the transfer. About a fifth of the {@link World}s use the default policy too,
- * with smaller lengths, so their rules also cover it.
+  * snapshot. The leader may change during the transfer. About a fifth of the {@link SimWorld}s use the default policy
+  * too, with smaller lengths, so their rules also cover it.
  */
 final class Reboots extends SteppedCluster<RebootMember>
 {
@@ -65,7 +65,7 @@ final class Reboots extends SteppedCluster<RebootMember>
             "a member that is back takes snapshots like the others");
         isLoaded = false;
         awaitIntervals(() -> null != leader() && leader().isLevelWith(leader()), 12, "the cluster comes to rest");
-        FinalCheck.after(this, Ballast.program(settings.machine()), null, position);
+        FinalCheck.after(this, PaddedStateMachine.program(settings.machine()), null, position);
     }
 
     private RebootMember reboot()
@@ -137,7 +137,7 @@ final class Reboots extends SteppedCluster<RebootMember>
         while (dueBytes > 0)
         {
             final int length = random.between(settings.commandLength() * 3 / 4, settings.commandLength());
-            dueBytes -= Ballast.frameLength(length);
+            dueBytes -= PaddedStateMachine.frameLength(length);
             leader.propose(command, 0, length);
         }
     }

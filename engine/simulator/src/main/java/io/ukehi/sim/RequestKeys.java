@@ -51,7 +51,7 @@ final class RequestKeys
     private static final long NEVER = Long.MAX_VALUE;
     private static final long LONG_RETENTION_NS = 60_000 * SimClock.MS;
 
-    private final World world;
+    private final SimWorld world;
     private final SimRandom random;
     private final List<Request> requests = new ArrayList<>();
     /** No member wants less. */
@@ -65,7 +65,7 @@ final class RequestKeys
     private long checkedIndex;
     private Configuration agreed = Configuration.NONE;
 
-    RequestKeys(final World world, final SimRandom random)
+    RequestKeys(final SimWorld world, final SimRandom random)
     {
         this.world = world;
         this.random = random;

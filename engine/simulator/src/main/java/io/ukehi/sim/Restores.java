@@ -42,10 +42,10 @@ import org.agrona.concurrent.UnsafeBuffer;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
- * Simulates from one seed what a {@link World} lacks for request keys: clients with certificates, and clusters that go
- * on from an older copy of a directory. One member runs the production replica, log and snapshots. Its clients use the
- * {@link SessionGate}, and the copy skips terms as after a restore or a recovery of the quorum. Time passes only
- * between requests, so a model knows exactly which keys the member must have.
+  * Simulates from one seed what a {@link SimWorld} lacks for request keys: clients with certificates, and clusters that
+  * go on from an older copy of a directory. One member runs the production replica, log and snapshots. Its clients use
+  * the {@link SessionGate}, and the copy skips terms as after a restore or a recovery of the quorum. Time passes only
+  * between requests, so a model knows exactly which keys the member must have.
  */
 final class Restores implements Simulation, ReplicaListener, ClientPresence
 {

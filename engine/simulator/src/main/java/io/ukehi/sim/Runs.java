@@ -25,7 +25,7 @@ final class Runs
         }
     }
 
-    private final World world;
+    private final SimWorld world;
     private final SessionCommandEntryDecoder decoder = new SessionCommandEntryDecoder();
     /** The commands of sessions that any log has had. */
     private final Long2ObjectHashMap<Head> commands = new Long2ObjectHashMap<>();
@@ -35,7 +35,7 @@ final class Runs
     private final Map<FaultKind, Set<Long>> events = new EnumMap<>(FaultKind.class);
     private Head newest;
 
-    Runs(final World world)
+    Runs(final SimWorld world)
     {
         this.world = world;
     }

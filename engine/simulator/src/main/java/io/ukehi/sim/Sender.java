@@ -41,7 +41,7 @@ final class Sender extends User implements ReplyListener, QueryListener
     private boolean isProven;
     private boolean isRestDue;
 
-    Sender(final World world, final int number, final SimRandom random)
+    Sender(final SimWorld world, final int number, final SimRandom random)
     {
         super(world, number, random);
         if (world.dialect().isKeyValue() && host.wire.hasSubscriptions())

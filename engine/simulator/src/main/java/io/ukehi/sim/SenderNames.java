@@ -72,12 +72,12 @@ final class SenderNames
         }
     }
 
-    private final World world;
+    private final SimWorld world;
     /** By the descriptions of their processes. */
     private final Map<String, Holder> holders = new HashMap<>();
     private final Map<Long, Name> bySession = new HashMap<>();
 
-    SenderNames(final World world)
+    SenderNames(final SimWorld world)
     {
         this.world = world;
     }

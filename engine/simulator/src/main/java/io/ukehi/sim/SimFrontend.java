@@ -30,7 +30,7 @@ final class SimFrontend implements FrontendPort
     private final Fragments fragments;
     private ClientService service;
 
-    SimFrontend(final World world, final int memberId, final Station station, final SimRandom random)
+    SimFrontend(final SimWorld world, final int memberId, final Station station, final SimRandom random)
     {
         this.network = world.clientNetwork();
         this.station = station;

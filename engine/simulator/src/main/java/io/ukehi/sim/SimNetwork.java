@@ -17,7 +17,7 @@ final class SimNetwork
     /** What is longer than this has entries in it. */
     private static final int ENTRIES_LENGTH = 128;
 
-    private final World world;
+    private final SimWorld world;
     private final SimSettings settings;
     private final SimRandom random;
     private final int size;
@@ -33,7 +33,7 @@ final class SimNetwork
     private int strayTo;
     private boolean isHealed;
 
-    SimNetwork(final World world, final SimRandom random)
+    SimNetwork(final SimWorld world, final SimRandom random)
     {
         this.world = world;
         this.settings = world.settings();

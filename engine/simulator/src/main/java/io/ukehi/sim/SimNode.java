@@ -42,7 +42,7 @@ final class SimNode implements RaftInvariants.Replica, RunningMember
     /** A call takes at most this part of a heartbeat interval. {@link Overloads} has the slow ones. */
     private static final int WORK_PART = 64;
 
-    private final World world;
+    private final SimWorld world;
     private final SimSettings settings;
     private final int id;
     /** Who is heard. */
@@ -72,7 +72,7 @@ final class SimNode implements RaftInvariants.Replica, RunningMember
     private boolean isHearingDamage;
     private final NodeRules rules;
     private final LastSend lastSend = new LastSend();
-    private Hearing hearing;
+    private ReceivedMessages received;
     /** What the clock said as the present cycle began. */
     private long cycleNs;
     private final ListenedTime listened;
@@ -91,7 +91,7 @@ final class SimNode implements RaftInvariants.Replica, RunningMember
     long flushDueNs = Long.MAX_VALUE;
     long flushToken;
 
-    SimNode(final World world, final int id, final SimRandom random)
+    SimNode(final SimWorld world, final int id, final SimRandom random)
     {
         this.world = world;
         this.settings = world.settings();
@@ -169,7 +169,7 @@ final class SimNode implements RaftInvariants.Replica, RunningMember
         replica.timedBy(this::readWork, settings.heartbeatNs / WORK_PART / id);
         replica.cluster(directory.cluster(), ClusterListener.NOBODY);
         introductionDueNs = 0;
-        hearing = new Hearing(this, replica.raft(), settings.electionMinNs);
+        received = new ReceivedMessages(this, replica.raft(), settings.electionMinNs);
         adapter = new PeerAdapter(CLUSTER_ID, GROUP_ID, id, ids, replica.raft(), drops)
             .introductions(replica.raft()::onIntroduction);
         isUp = true;
@@ -301,7 +301,7 @@ final class SimNode implements RaftInvariants.Replica, RunningMember
         isHearingDamage = false;
         if (drops.total() == dropsBefore)
         {
-            hearing.onHeard(event, listened.ns());
+            received.onHeard(event, listened.ns());
         }
         rules.onHeard(event.from, listened.ns());
         // One that comes before its sender has introduced itself, or is of a run that is over, is not.
@@ -378,7 +378,7 @@ final class SimNode implements RaftInvariants.Replica, RunningMember
     /** Whether this node follows a leader that it has heard within the shortest election timeout. */
     boolean hasRecentLeader()
     {
-        return hearing.hasRecentLeader(listened.ns());
+        return received.hasRecentLeader(listened.ns());
     }
 
     long snapshotIndex()
@@ -414,7 +414,7 @@ final class SimNode implements RaftInvariants.Replica, RunningMember
         return sender;
     }
 
-    World world()
+    SimWorld world()
     {
         return world;
     }
@@ -432,7 +432,7 @@ final class SimNode implements RaftInvariants.Replica, RunningMember
     /** Whether this node has listened in vain to its leader for the shortest election timeout. */
     boolean hasListenedInVain()
     {
-        return hearing.isInVain(listened.ns());
+        return received.isInVain(listened.ns());
     }
 
     boolean isUp()

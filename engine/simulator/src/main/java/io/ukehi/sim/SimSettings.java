@@ -103,7 +103,7 @@ final class SimSettings
     /** How long a reader waits for an answer. */
     final long readTimeoutNs;
     final CorruptionPolicy corruptionPolicy;
-    /** How the weather ends: with one of the two kinds that strike many disks at once, or null. */
+    /** How the faults end: with one of the two kinds that strike many disks at once, or null. */
     final FaultKind finale;
     /** Null in worlds without snapshots. The observers of damage cannot tell what is lost of a log below one. */
     final SnapshotPolicy snapshots;

@@ -61,7 +61,7 @@ abstract class User implements IdleStrategy
     private static final long BACKOFF_MIN_NS = 20 * SimClock.MS;
     private static final long BACKOFF_MAX_NS = 250 * SimClock.MS;
 
-    final World world;
+    final SimWorld world;
     final SimSettings settings;
     final SimRandom random;
     final int number;
@@ -88,7 +88,7 @@ abstract class User implements IdleStrategy
     private long wakeNs = Station.NEVER;
     private long wakeToken;
 
-    User(final World world, final int number, final SimRandom random)
+    User(final SimWorld world, final int number, final SimRandom random)
     {
         this.world = world;
         this.settings = world.settings();

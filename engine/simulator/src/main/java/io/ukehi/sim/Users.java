@@ -16,12 +16,12 @@ final class Users
     /** Longer than a user rests, and then needs to find the leader. */
     private static final long RECOVERY_NS = 15_000 * SimClock.MS;
 
-    private final World world;
+    private final SimWorld world;
     private final SimSettings settings;
     private final SimRandom random;
     private final List<User> all = new ArrayList<>();
     private final List<LockHolder> holders = new ArrayList<>();
-    /** By the index of an entry: whether the {@link Doorman} closes its session. */
+    /** By the index of an entry: whether the {@link SessionClosingMachine} closes its session. */
     private final Map<Long, Boolean> shutOut = new HashMap<>();
     private final boolean hasDoorman;
     private final boolean hasLock;
@@ -41,7 +41,7 @@ final class Users
     /** Null while there is none. */
     private OtherCluster other;
 
-    Users(final World world, final SimRandom random)
+    Users(final SimWorld world, final SimRandom random)
     {
         this.world = world;
         this.settings = world.settings();

@@ -22,7 +22,7 @@ final class Visitor extends User
     private final boolean namesNewSite;
     private UkehiClient client;
 
-    Visitor(final World world, final int number, final SimRandom random)
+    Visitor(final SimWorld world, final int number, final SimRandom random)
     {
         super(world, number, random);
         phase = Phase.HEALTHY;

@@ -16,7 +16,7 @@ abstract class WaitingUser extends User
     private final int interruptRarity;
     private int busyPolls;
 
-    WaitingUser(final World world, final int number, final SimRandom random)
+    WaitingUser(final SimWorld world, final int number, final SimRandom random)
     {
         super(world, number, random);
         interruptRarity = 4 << random.nextInt(10);

@@ -20,7 +20,7 @@ final class Workload
 {
     private static final int NO_OP = -1;
 
-    private final World world;
+    private final SimWorld world;
     private final SimSettings settings;
     private final SimRandom random;
     private final History history = new History();
@@ -38,7 +38,7 @@ final class Workload
     private int endedCount;
     private long lastAppliedIndex;
 
-    Workload(final World world, final SimRandom random)
+    Workload(final SimWorld world, final SimRandom random)
     {
         this.world = world;
         this.settings = world.settings();

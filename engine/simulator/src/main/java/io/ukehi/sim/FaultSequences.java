@@ -7,7 +7,7 @@ import io.ukehi.internal.raft.RaftListener;
  * Sequences of faults that only matter in a certain order and at about the right time. The first fault schedules the
  * next ones. There is one sequence at a time.
  */
-final class Plots
+final class FaultSequences
 {
     /** What comes next. */
     private enum Act
@@ -15,7 +15,7 @@ final class Plots
         NOTHING, SILENCE, DIVISION, TEMPTATION, DESERTION, DELIVERY, REUNION, HOLD, LOSS, SHORTCUT
     }
 
-    private final World world;
+    private final SimWorld world;
     private final SimSettings settings;
     private final SimRandom random;
     private Act next = Act.NOTHING;
@@ -29,7 +29,7 @@ final class Plots
     private int detouredId;
     private long detourEndNs;
 
-    Plots(final World world, final SimRandom random)
+    FaultSequences(final SimWorld world, final SimRandom random)
     {
         this.world = world;
         this.settings = world.settings();

@@ -10,7 +10,7 @@ import io.ukehi.internal.raft.RaftListener;
 import io.ukehi.raft.Role;
 
 /** Remembers the messages that a node has received in its present run and must obey. */
-final class Hearing
+final class ReceivedMessages
 {
     private final SimNode node;
     private final Raft raft;
@@ -26,7 +26,7 @@ final class Hearing
     private long heartbeatSequence;
     private long leaderHeardNs;
 
-    Hearing(final SimNode node, final Raft raft, final long electionMinNs)
+    ReceivedMessages(final SimNode node, final Raft raft, final long electionMinNs)
     {
         this.node = node;
         this.raft = raft;

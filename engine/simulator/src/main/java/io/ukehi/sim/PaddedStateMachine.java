@@ -11,7 +11,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** A state machine with a state of a given length, which costs nothing to keep: a counter, and padding. */
-final class Ballast implements StateMachine
+final class PaddedStateMachine implements StateMachine
 {
     /** @param isPausing whether commands wait while the state machine writes a snapshot. */
     record Settings(int stateLength, boolean hasDigest, boolean isPausing)
@@ -31,25 +31,25 @@ final class Ballast implements StateMachine
     private final Settings settings;
     private final Runnable beforeFreezing;
 
-    Ballast(final Settings settings, final Runnable beforeFreezing)
+    PaddedStateMachine(final Settings settings, final Runnable beforeFreezing)
     {
         this.settings = settings;
         this.beforeFreezing = beforeFreezing;
     }
 
     /** For the final check. */
-    static FinalCheck.Program<Ballast> program(final Settings settings)
+    static FinalCheck.Program<PaddedStateMachine> program(final Settings settings)
     {
         return new FinalCheck.Program<>()
         {
             @Override
-            public Ballast newMachine()
+            public PaddedStateMachine newMachine()
             {
-                return new Ballast(settings, () -> {});
+                return new PaddedStateMachine(settings, () -> {});
             }
 
             @Override
-            public long stateOf(final Ballast machine)
+            public long stateOf(final PaddedStateMachine machine)
             {
                 return machine.position;
             }

@@ -37,7 +37,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * A machine of {@link MixUps}: an address, a data directory, settings that may be outdated, and perhaps a running node.
  * It finds the other members by its settings and by their introductions.
  */
-final class Machine
+final class MixUpHost
 {
     static final long MS = SimClock.MS;
     static final long ELECTION_MIN_NS = 100 * MS;
@@ -77,7 +77,7 @@ final class Machine
     /** The monotonic clock has stood still for so long. */
     private long suspendedNs;
 
-    Machine(final MixUps world, final int address, final int memberId, final int[] settings, final SimRandom random)
+    MixUpHost(final MixUps world, final int address, final int memberId, final int[] settings, final SimRandom random)
     {
         this.world = world;
         this.address = address;
@@ -251,7 +251,7 @@ final class Machine
     }
 
     /** Whether this member has stored the present run of another one. */
-    boolean hasAccepted(final Machine other)
+    boolean hasAccepted(final MixUpHost other)
     {
         return directory.cluster().runIdOf(other.memberId) == other.runId;
     }
@@ -337,14 +337,14 @@ final class Machine
         @Override
         public void onRoleChange(final Role role, final long term, final int leaderId)
         {
-            world.onRoleChange(Machine.this, role, term);
+            world.onRoleChange(MixUpHost.this, role, term);
         }
 
         @Override
         public void onRefused(final int fromId, final String reason)
         {
             throw new Violation("nodes that hear each other refuse nothing of one another (" + reason + "): " +
-                Machine.this + " of member " + fromId);
+                MixUpHost.this + " of member " + fromId);
         }
 
         @Override
@@ -355,7 +355,7 @@ final class Machine
             final int length,
             final boolean isProposedHere)
         {
-            world.onCommitted(Machine.this, header.index(), header.correlationId(), isProposedHere);
+            world.onCommitted(MixUpHost.this, header.index(), header.correlationId(), isProposedHere);
         }
 
         @Override
@@ -375,7 +375,7 @@ final class Machine
         @Override
         public void onMalformed(final long index, final long term, final int payloadLength)
         {
-            throw new Violation("a command without a sender: " + Machine.this);
+            throw new Violation("a command without a sender: " + MixUpHost.this);
         }
     }
 }

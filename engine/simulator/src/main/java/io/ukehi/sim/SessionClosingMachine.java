@@ -9,11 +9,11 @@ import org.agrona.DirectBuffer;
  * A state machine that closes each new session during maintenance, and now and then one that has sent a command. The
  * first node that applies an entry decides for all.
  */
-final class Doorman extends WrappedMachine
+final class SessionClosingMachine extends WrappedMachine
 {
-    private final World world;
+    private final SimWorld world;
 
-    Doorman(final StateMachine machine, final World world)
+    SessionClosingMachine(final StateMachine machine, final SimWorld world)
     {
         super(machine);
         this.world = world;

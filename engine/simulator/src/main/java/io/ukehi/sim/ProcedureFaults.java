@@ -7,7 +7,7 @@ import java.util.stream.Stream;
  * The faults of {@link Procedures}, which strike in storms while the operator works. The manual promises to survive
  * the loss of a minority's data, so a fault that destroys data needs three voters that have all of theirs.
  */
-final class Weather
+final class ProcedureFaults
 {
     /** The last step of a storm so far. */
     int lastStormStep;
@@ -17,7 +17,7 @@ final class Weather
     private int stormSteps;
     private boolean mayDestroy;
 
-    Weather(final Procedures world, final SimRandom random)
+    ProcedureFaults(final Procedures world, final SimRandom random)
     {
         this.world = world;
         this.random = random;
