@@ -85,7 +85,7 @@ public final class SimDisk implements Storage
     }
 
     /** The bytes that all files together may allocate. */
-    long capacity()
+    public long capacity()
     {
         return capacity;
     }
@@ -164,7 +164,7 @@ public final class SimDisk implements Storage
      * As {@link #afterKill()}, but moves the files instead of copying them. This is much cheaper, but this disk can no
      * longer be used: it has no power.
      */
-    SimDisk handOver()
+    public SimDisk handOver()
     {
         final SimDisk next = new SimDisk();
         next.names.putAll(names);
@@ -176,7 +176,7 @@ public final class SimDisk implements Storage
     }
 
     /** As {@link #afterPowerCut(RandomGenerator)}, and as {@link #handOver()}. */
-    SimDisk handOverAfterPowerCut(final RandomGenerator chance)
+    public SimDisk handOverAfterPowerCut(final RandomGenerator chance)
     {
         final SimDisk next = new SimDisk();
         survivors(chance).forEach((name, file) ->

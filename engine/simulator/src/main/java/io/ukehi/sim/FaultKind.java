@@ -185,7 +185,7 @@ public enum FaultKind
     SENDER_OVERTAKEN,
     /** A named sender gets a reply that the holder before it has missed. */
     REPLY_INHERITED,
-    /** A command continues a {@linkplain Runs run}. */
+    /** A command continues a run of commands; see {@code Runs}. */
     COMMAND_IN_RUN,
     /** A command inside a run throws. */
     FAILURE_IN_RUN,

@@ -1,5 +1,7 @@
 package io.ukehi.sim;
 
+import io.ukehi.sim.environment.Simulation;
+import io.ukehi.sim.scenario.procedures.FeaturePairs;
 import java.io.PrintStream;
 import java.util.ArrayDeque;
 import java.util.List;

@@ -1,5 +1,16 @@
 package io.ukehi.sim;
 
+import io.ukehi.sim.environment.Simulation;
+import io.ukehi.sim.scenario.archives.Archives;
+import io.ukehi.sim.scenario.disasters.Disasters;
+import io.ukehi.sim.scenario.histories.Histories;
+import io.ukehi.sim.scenario.mixups.MixUps;
+import io.ukehi.sim.scenario.overloads.Overloads;
+import io.ukehi.sim.scenario.procedures.Procedures;
+import io.ukehi.sim.scenario.reboots.Reboots;
+import io.ukehi.sim.scenario.restores.Restores;
+import io.ukehi.sim.scenario.sizes.Sizes;
+import io.ukehi.sim.scenario.upgrades.Upgrades;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.LongFunction;

@@ -1,6 +1,8 @@
 package io.ukehi.sim;
 
 import io.ukehi.internal.assertion.CoverageMark;
+import io.ukehi.sim.environment.Simulation;
+import io.ukehi.sim.scenario.procedures.FeaturePairs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

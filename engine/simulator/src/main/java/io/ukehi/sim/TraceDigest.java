@@ -1,5 +1,6 @@
 package io.ukehi.sim;
 
+import io.ukehi.sim.environment.Simulation;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

@@ -1,5 +1,7 @@
 package io.ukehi.sim;
 
+import io.ukehi.sim.world.SimWorld;
+
 /**
  * Runs one seed of the large simulation: a cluster with its clients and faults. The seed determines every event
  * exactly, so this class can replay a failure that {@link Simulate} has reported.

@@ -2,6 +2,7 @@ package io.ukehi.sim;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import io.ukehi.sim.environment.SimClock;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.Services;

@@ -2,6 +2,7 @@ package io.ukehi.sim;
 
 import io.ukehi.records.Codec;
 import io.ukehi.records.Tag;
+import io.ukehi.sim.environment.Rule;
 import io.ukehi.statemachine.StateMachine;
 import io.ukehi.typed.Context;
 import io.ukehi.typed.Refused;

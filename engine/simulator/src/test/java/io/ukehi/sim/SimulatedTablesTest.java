@@ -1,6 +1,7 @@
 package io.ukehi.sim;
 
 import io.ukehi.internal.checksum.XxHash64;
+import io.ukehi.sim.environment.Rule;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.SessionEnd;
@@ -182,7 +183,7 @@ class SimulatedTablesTest
         };
     }
 
-    /** Runs one seed for {@link MutantHunt}. */
+    /** Runs one seed for {@code MutantHunt}. */
     static void simulate(final long seed)
     {
         new World(seed, null, new SimulatedTablesTest().application()).run(10_000);

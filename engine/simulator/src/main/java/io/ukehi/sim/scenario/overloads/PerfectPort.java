@@ -1,0 +1,219 @@
+package io.ukehi.sim.scenario.overloads;
+
+import io.ukehi.codecs.client.MessageHeaderDecoder;
+import io.ukehi.codecs.client.QueryReplyDecoder;
+import io.ukehi.internal.aeron.encryption.Caller;
+import io.ukehi.internal.client.link.ClientEndpoint;
+import io.ukehi.internal.client.link.ClientPort;
+import io.ukehi.internal.connection.FragmentReceiver;
+import io.ukehi.internal.connection.MemoryOutlet;
+import io.ukehi.internal.connection.Outlet;
+import io.ukehi.internal.connection.TermLengths;
+import io.ukehi.internal.transport.FrontendPort;
+import io.ukehi.sim.SimRandom;
+import io.ukehi.sim.environment.SimAddresses;
+import io.ukehi.sim.environment.SimClock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.NoOpIdleStrategy;
+
+/** The port of a client or a member in a network without delays and limits. */
+final class PerfectPort implements ClientPort, FrontendPort
+{
+    private static final int CLIENT_STREAM_ID = 4000;
+
+    /** While this is true, nobody gets what this port has sent, as with a media driver in a busy duty cycle. */
+    BooleanSupplier isBusy = () -> false;
+    /** Of a client. */
+    FragmentReceiver receiver;
+    /** Whether the next answer to a query is lost. */
+    boolean losesAnswer;
+
+    private final Map<String, PerfectPort> network;
+    private final String channel;
+    private final SimRandom random;
+    private final List<Link> incoming = new ArrayList<>();
+
+    /** @param network the ports by their channels. */
+    PerfectPort(final Map<String, PerfectPort> network, final String address, final SimRandom random)
+    {
+        this.network = network;
+        this.channel = SimAddresses.channelOf(address);
+        this.random = random;
+        network.put(channel, this);
+    }
+
+    private final class Link extends MemoryOutlet
+    {
+        Link(final int image)
+        {
+            super(image, TermLengths.LONG);
+        }
+
+        boolean isHeld()
+        {
+            return isBusy.getAsBoolean();
+        }
+
+        @Override
+        public int offer(
+            final DirectBuffer head, final int offset, final int length,
+            final DirectBuffer rest, final int restOffset, final int restLength)
+        {
+            final boolean isLost = losesAnswer &&
+                QueryReplyDecoder.TEMPLATE_ID == new MessageHeaderDecoder().wrap(head, offset).templateId();
+            losesAnswer &= !isLost;
+            return isLost ? SENT : super.offer(head, offset, length, rest, restOffset, restLength);
+        }
+
+        /** No client changes its address. */
+        @Override
+        public boolean isTo(final String otherChannel, final int streamId)
+        {
+            return true;
+        }
+    }
+
+    @Override
+    public Outlet open(final String toChannel, final int streamId)
+    {
+        final List<Link> links = network.get(toChannel.split("\\|")[0]).incoming;
+        links.add(new Link(links.size() + 1));
+        return links.getLast();
+    }
+
+    @Override
+    public Outlet open(final ClientEndpoint member, final int termLength, final boolean isGrowth)
+    {
+        return open(member.channel(), member.streamId());
+    }
+
+    @Override
+    public int poll(final FragmentReceiver remote, final FragmentReceiver local, final int fragmentLimit)
+    {
+        int count = 0;
+        for (int i = 0; i < incoming.size(); i++)
+        {
+            count += incoming.get(i).isHeld() ? 0 : incoming.get(i).deliver(remote, fragmentLimit);
+        }
+        return count;
+    }
+
+    @Override
+    public int poll()
+    {
+        return poll(receiver, null, Integer.MAX_VALUE);
+    }
+
+    @Override
+    public TermLengths termLengths()
+    {
+        return new TermLengths(TermLengths.LONG, TermLengths.LONG, TermLengths.DEFAULT.tickNs());
+    }
+
+    @Override
+    public boolean hasImage(final int image)
+    {
+        return true;
+    }
+
+    @Override
+    public String responseChannel(final ClientEndpoint member)
+    {
+        return channel;
+    }
+
+    @Override
+    public int responseStreamId(final ClientEndpoint member)
+    {
+        return CLIENT_STREAM_ID;
+    }
+
+    @Override
+    public long randomId()
+    {
+        return random.nextLong() >>> 1 | 1;
+    }
+
+    @Override
+    public long epochNs()
+    {
+        return SimClock.EPOCH_NS;
+    }
+
+    @Override
+    public String processName()
+    {
+        return "a simulated process";
+    }
+
+    @Override
+    public Caller caller()
+    {
+        return null;
+    }
+
+    @Override
+    public IdleStrategy idleStrategy()
+    {
+        return NoOpIdleStrategy.INSTANCE;
+    }
+
+    @Override
+    public boolean isReadOnly()
+    {
+        return false;
+    }
+
+    @Override
+    public String keyProblems()
+    {
+        return null;
+    }
+
+    @Override
+    public boolean isClosed()
+    {
+        return false;
+    }
+
+    @Override
+    public int doWork(final FragmentReceiver remote, final FragmentReceiver local)
+    {
+        return 0;
+    }
+
+    @Override
+    public void doWork(final boolean isSilent, final long nowNs)
+    {
+    }
+
+    @Override
+    public void onWork()
+    {
+    }
+
+    @Override
+    public void send()
+    {
+    }
+
+    @Override
+    public void pause()
+    {
+    }
+
+    @Override
+    public void wake()
+    {
+    }
+
+    @Override
+    public void close()
+    {
+    }
+}

@@ -1,0 +1,203 @@
+package io.ukehi.sim.world;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ukehi.kv.KvReplyDecoder;
+import io.ukehi.kv.KvStateMachine;
+import io.ukehi.kv.KvStatus;
+import io.ukehi.kv.Watches;
+import io.ukehi.sim.environment.Rule;
+import io.ukehi.sim.environment.WrappedMachine;
+import io.ukehi.statemachine.CommandHeader;
+import io.ukehi.statemachine.Reply;
+import io.ukehi.statemachine.Services;
+import io.ukehi.statemachine.SessionEnd;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.LangUtil;
+import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** The key-value store. This checks what transactions and expiry do to the watched keys, and what is published. */
+final class CheckedStore extends WrappedMachine implements Services
+{
+    /** A query at which the state machine throws. */
+    static final byte[] FAULTY_QUERY = "faulty query".getBytes(UTF_8);
+
+    /**
+     * The state machine versions of simulated programs are not those of the store, which has transactions from version
+     * 1 on.
+     */
+    private record Header(
+        long index, long term, long fencingToken, long clusterTimeNs, long sessionId, long correlationId,
+        int rulesVersion) implements CommandHeader
+    {
+    }
+
+    private static final class Answer implements Reply
+    {
+        private final ExpandableArrayBuffer bytes = new ExpandableArrayBuffer();
+        private int length;
+
+        @Override
+        public MutableDirectBuffer buffer(final int capacity)
+        {
+            return bytes;
+        }
+
+        @Override
+        public void length(final int newLength)
+        {
+            length = newLength;
+        }
+
+        @Override
+        public int length()
+        {
+            return length;
+        }
+    }
+
+    /** Members send their capacities. The default depends on the JVM's heap, and a seed's trace must not. */
+    private static final long CAPACITY = 1L << 30;
+
+    private final SimWorld world;
+    private final ExpandableArrayBuffer command = new ExpandableArrayBuffer();
+    private final Answer answer = new Answer();
+    private final KvReplyDecoder decoder = new KvReplyDecoder();
+    /** Key and value of each change; only the key if it was removed. */
+    private final List<String> published = new ArrayList<>();
+    private long index;
+
+    CheckedStore(final SimWorld world)
+    {
+        super(new KvStateMachine(CAPACITY));
+        this.world = world;
+    }
+
+    @Override
+    public void onStart(final Services newServices)
+    {
+        services = newServices;
+        machine.onStart(this);
+    }
+
+    @Override
+    public void onCommand(
+        final CommandHeader header, final DirectBuffer buffer, final int offset, final int length, final Reply reply)
+    {
+        index = header.index();
+        final WatchedTransaction transaction = header.sessionId() > 0 ? world.calls().of(header).transaction : null;
+        final Map<String, Long> state = null == transaction ? null : state();
+        final boolean isWatched = services.lastPublished(Watches.TOPIC) > 0;
+        published.clear();
+        machine.onCommand(new Header(index, header.term(), header.fencingToken(), header.clusterTimeNs(),
+            header.sessionId(), header.correlationId(), 1), buffer, offset, length, reply);
+        if (null != transaction)
+        {
+            final List<String> changes = transaction.applyTo(state, header.clusterTimeNs());
+            Rule.check(state.equals(state()) &&
+                (isWatched ? changes : List.of()).equals(published.stream().sorted().toList()),
+                "a transaction makes and publishes all changes of one side", 0, index);
+        }
+    }
+
+    @Override
+    public boolean onQuery(
+        final long atIndex, final DirectBuffer buffer, final int offset, final int length, final Reply reply)
+    {
+        if (FAULTY_QUERY.length == length && Arrays.equals(FAULTY_QUERY, Calls.bytes(buffer, offset, length)))
+        {
+            reply.put(FAULTY_QUERY);
+            LangUtil.rethrowUnchecked(new User.Planned());
+        }
+        return machine.onQuery(atIndex, buffer, offset, length, reply);
+    }
+
+    /** The store publishes that it has freed the session's locks. */
+    @Override
+    public void onSessionClosed(final long sessionId, final long clusterTimeNs, final SessionEnd reason)
+    {
+        final long appliedIndex = world.nodeEvents().acting().replica().appliedIndex();
+        index = SessionEnd.CLOSED_BY_STATE_MACHINE == reason ? appliedIndex : appliedIndex + 1;
+        machine.onSessionClosed(sessionId, clusterTimeNs, reason);
+    }
+
+    @Override
+    public void onTimer(final CommandHeader header, final long timerId)
+    {
+        index = header.index();
+        final Map<String, Long> state = state();
+        final long firstNs = state.values().stream().filter(ns -> ns > 0).min(Long::compare).orElse(Long.MAX_VALUE);
+        published.clear();
+        machine.onTimer(header, timerId);
+        final Map<String, Long> after = state();
+        final List<String> gone = state.keySet().stream().filter(key -> !after.containsKey(key)).toList();
+        Rule.check(firstNs <= header.clusterTimeNs() && 1 == gone.size() &&
+            firstNs == state.remove(gone.getFirst()) && state.equals(after) &&
+            published.equals(services.lastPublished(Watches.TOPIC) > 0 ? gone : List.of()),
+            "keys expire in their turn, not early, and with a message", 0, index);
+    }
+
+    /** When each watched key expires; 0 for one that does not. */
+    private Map<String, Long> state()
+    {
+        final Map<String, Long> state = new HashMap<>();
+        for (int i = 0; i < WatchedTransaction.KEYS; i++)
+        {
+            final UnsafeBuffer key = new UnsafeBuffer((WatchedTransaction.PREFIX + i).getBytes(UTF_8));
+            final int length = Watches.encodeExpiry(command, key);
+            machine.onQuery(index, command, 0, length, answer);
+            decoder.wrap(answer.buffer(0), 0, answer.length());
+            if (KvStatus.OK == decoder.status())
+            {
+                final long expiryNs = decoder.buffer().getLong(decoder.valueOffset(), LITTLE_ENDIAN);
+                state.put(WatchedTransaction.PREFIX + i, expiryNs);
+            }
+        }
+        return state;
+    }
+
+    @Override
+    public long publish(final long topic, final DirectBuffer buffer, final int offset, final int length)
+    {
+        // Nobody watches the clients' keys, whose long values would only make snapshots slow.
+        final int kept = Math.min(length, Subscribers.MAX_LENGTH);
+        final long number = services.publish(topic, buffer, offset, kept);
+        final Subscribers.Message change =
+            Subscribers.Message.of(index, buffer, offset + Watches.KEY_OFFSET, kept - Watches.KEY_OFFSET);
+        world.subscribers().onSent(false, topic, number, change);
+        published.add(change.text());
+        return number;
+    }
+
+    @Override
+    public long push(final long sessionId, final DirectBuffer buffer, final int offset, final int length)
+    {
+        return services.push(sessionId, buffer, offset, length);
+    }
+
+    @Override
+    public long lastPublished(final long topic)
+    {
+        return services.lastPublished(topic);
+    }
+
+    @Override
+    public boolean schedule(final long timerId, final long deadlineNs)
+    {
+        return services.schedule(timerId, deadlineNs);
+    }
+
+    @Override
+    public boolean cancel(final long timerId)
+    {
+        return services.cancel(timerId);
+    }
+}

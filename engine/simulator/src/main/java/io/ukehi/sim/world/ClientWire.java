@@ -1,0 +1,226 @@
+package io.ukehi.sim.world;
+
+import io.ukehi.codecs.client.CommandDecoder;
+import io.ukehi.codecs.client.CommandKind;
+import io.ukehi.codecs.client.CommandRecordDecoder;
+import io.ukehi.codecs.client.ConfirmDecoder;
+import io.ukehi.codecs.client.ConnectDecoder;
+import io.ukehi.codecs.client.ConnectReplyDecoder;
+import io.ukehi.codecs.client.ConnectReplyEncoder;
+import io.ukehi.codecs.client.MessageHeaderDecoder;
+import io.ukehi.codecs.client.MessageHeaderEncoder;
+import io.ukehi.codecs.client.QueryCode;
+import io.ukehi.codecs.client.QueryReplyDecoder;
+import io.ukehi.codecs.client.RedirectDecoder;
+import io.ukehi.codecs.client.ReplyCode;
+import io.ukehi.codecs.client.ReplyDecoder;
+import io.ukehi.codecs.client.ReplyRecordDecoder;
+import io.ukehi.codecs.client.SubscribeDecoder;
+import io.ukehi.codecs.client.SubscribeEncoder;
+import io.ukehi.internal.aeron.stream.MessageSeal;
+import io.ukehi.internal.statemachine.SessionState;
+import io.ukehi.sim.FaultKind;
+import io.ukehi.sim.SimRandom;
+import java.util.Arrays;
+import org.agrona.BitUtil;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+/**
+ * Watches the messages of one client, to learn which call has which number in which session. It may also rewrite them
+ * as a released version sends them, and lower the credit of subscriptions, so that members send messages in parts.
+ * <p>
+ * The imitated versions are 1, 3 and 5 of the protocol. Like those clients, the imitation closes its session after an
+ * unknown outcome. It makes an exception while it competes for a lock: closing the session frees the lock, which is how
+ * those clients break the rule that a lock has only one holder.
+ */
+final class ClientWire
+{
+    /** Versions of the protocol in the releases. */
+    private static final int[] RELEASED = {1, 3, 5};
+
+    /** The credit with which a client begins each subscription. */
+    private static final int WINDOW_LENGTH = 256 * 1024;
+
+    private static final int HEADER_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH;
+    private static final int SESSION_KIND = 1;
+
+    int version;
+    /** The session whose messages the client has asked for last. */
+    long subscribedSessionId;
+    /** Whether a member has told the present client the identity of its cluster. */
+    boolean hasHeardIdentity;
+    /** Of the last command that the client has sent. */
+    private long sentClientId;
+    private long sentSessionId;
+    private final SimWorld world;
+    private final User user;
+    private final SimRandom random;
+    private final boolean isShortOfCredit;
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final CommandRecordDecoder record = new CommandRecordDecoder();
+    private final MessageSeal seal = new MessageSeal();
+
+    ClientWire(final SimWorld world, final User user, final SimRandom random)
+    {
+        this.world = world;
+        this.user = user;
+        this.random = random;
+        version = random.nextInt(4) > 0 ? MessageHeaderDecoder.SCHEMA_VERSION : RELEASED[random.nextInt(3)];
+        isShortOfCredit = 0 == random.nextInt(3);
+    }
+
+    boolean isReleased()
+    {
+        return version < MessageHeaderDecoder.SCHEMA_VERSION;
+    }
+
+    boolean hasSubscriptions()
+    {
+        return version >= 3;
+    }
+
+    /** Returns the message that goes on the network. */
+    UnsafeBuffer onSent(final UnsafeBuffer sent)
+    {
+        UnsafeBuffer message = sent;
+        switch (header.wrap(sent, 0).templateId())
+        {
+            case CommandDecoder.TEMPLATE_ID -> onCommands(sent);
+            case SubscribeDecoder.TEMPLATE_ID -> onSubscribe(sent);
+            case ConfirmDecoder.TEMPLATE_ID ->
+                world.calls().onConfirmed(user, new ConfirmDecoder().wrapAndApplyHeader(sent, 0, header));
+            case ConnectDecoder.TEMPLATE_ID -> message = isReleased() ? asReleased(sent) : sent;
+            default ->
+            {
+            }
+        }
+        if (isReleased())
+        {
+            world.hit(FaultKind.RELEASED_CLIENT);
+            new MessageHeaderEncoder().wrap(message, 0).version(version);
+        }
+        if (isReleased() || SubscribeDecoder.TEMPLATE_ID == header.templateId())
+        {
+            seal.seal(message, 0, message.capacity());
+        }
+        return message;
+    }
+
+    private void onCommands(final UnsafeBuffer message)
+    {
+        final int idsLength = CommandRecordDecoder.BLOCK_LENGTH - CommandRecordDecoder.sessionIdEncodingOffset();
+        sentClientId = new CommandDecoder().wrapAndApplyHeader(message, 0, header).clientId();
+        int at = HEADER_LENGTH + CommandDecoder.BLOCK_LENGTH;
+        while (at < message.capacity())
+        {
+            record.wrap(message, at, CommandRecordDecoder.BLOCK_LENGTH, CommandRecordDecoder.SCHEMA_VERSION);
+            final byte[] command = Calls.bytes(message, record.limit(), record.length() - idsLength);
+            sentSessionId = record.sessionId();
+            final int headLength = switch (record.kind())
+            {
+                case PLAIN, NEXT_NUMBER -> 0;
+                case KEYED -> 1 + (command[0] & 0xFF);
+                case NUMBERED -> Long.BYTES;
+                default -> command.length;
+            };
+            final boolean isWithdrawn = CommandKind.NUMBERED == record.kind() && 0 == message.getLong(record.limit());
+            world.calls().onSent(
+                user, record, isWithdrawn ? null : Arrays.copyOfRange(command, headLength, command.length));
+            at = BitUtil.align(record.limit() + command.length, Long.BYTES);
+        }
+    }
+
+    /** The sequence of the last command in a message; 0 if it has none. */
+    static long lastSequenceOf(final DirectBuffer message)
+    {
+        final CommandRecordDecoder last = new CommandRecordDecoder();
+        long sequence = 0;
+        final boolean hasCommands =
+            CommandDecoder.TEMPLATE_ID == new MessageHeaderDecoder().wrap(message, 0).templateId();
+        for (int at = HEADER_LENGTH + CommandDecoder.BLOCK_LENGTH; hasCommands && at < message.capacity();
+            at = BitUtil.align(at + CommandRecordDecoder.sessionIdEncodingOffset() + last.length(), Long.BYTES))
+        {
+            last.wrap(message, at, CommandRecordDecoder.BLOCK_LENGTH, CommandRecordDecoder.SCHEMA_VERSION);
+            sequence = last.sequence();
+        }
+        return sequence;
+    }
+
+    private void onSubscribe(final UnsafeBuffer message)
+    {
+        final SubscribeDecoder subscribe = new SubscribeDecoder().wrapAndApplyHeader(message, 0, header);
+        if (message.capacity() > subscribe.limit() && SESSION_KIND == message.getInt(subscribe.limit(), LITTLE_ENDIAN))
+        {
+            subscribedSessionId = message.getLong(subscribe.limit() + Long.BYTES, LITTLE_ENDIAN);
+        }
+        if (isShortOfCredit && subscribe.credit() >= WINDOW_LENGTH && !world.isHealed())
+        {
+            new SubscribeEncoder().wrap(message, HEADER_LENGTH)
+                .credit(subscribe.credit() - WINDOW_LENGTH + 1 + random.nextInt(600));
+        }
+    }
+
+    private UnsafeBuffer asReleased(final UnsafeBuffer connect)
+    {
+        final int blockLength = version < ConnectDecoder.endpointCountSinceVersion() ?
+            ConnectDecoder.endpointCountEncodingOffset() : ConnectDecoder.takesPartsEncodingOffset();
+        final int kept = HEADER_LENGTH + blockLength;
+        final int restOffset = HEADER_LENGTH + ConnectDecoder.BLOCK_LENGTH;
+        final UnsafeBuffer old = new UnsafeBuffer(new byte[kept + connect.capacity() - restOffset]);
+        old.putBytes(0, connect, 0, kept);
+        old.putBytes(kept, connect, restOffset, connect.capacity() - restOffset);
+        new MessageHeaderEncoder().wrap(old, 0).blockLength(blockLength);
+        return old;
+    }
+
+    /** Returns a member's message as it arrives. A released client does not learn that the member takes parts. */
+    UnsafeBuffer onAddressed(final UnsafeBuffer message)
+    {
+        if (isReleased() && ConnectReplyDecoder.TEMPLATE_ID == header.wrap(message, 0).templateId())
+        {
+            new ConnectReplyEncoder().wrap(message, HEADER_LENGTH).takesParts((short)0);
+            seal.seal(message, 0, message.capacity());
+        }
+        return message;
+    }
+
+    /** Nobody who has applied the committed log has a session that a member calls lost. */
+    private void onReply(final DirectBuffer message)
+    {
+        final ReplyRecordDecoder first = new ReplyRecordDecoder().wrap(message, HEADER_LENGTH + header.blockLength(),
+            ReplyRecordDecoder.BLOCK_LENGTH, ReplyRecordDecoder.SCHEMA_VERSION);
+        if (ReplyCode.SESSION_LOST == first.code() && first.sequence() > 0 &&
+            sentClientId == new ReplyDecoder().wrapAndApplyHeader(message, 0, header).clientId())
+        {
+            for (final SimNode node : world.nodes())
+            {
+                final boolean isCurrent =
+                    node.isUp() && node.replica().appliedIndex() >= world.invariants().committedIndex();
+                final SessionState session = isCurrent ? node.replica().sessions().get(sentSessionId) : null;
+                user.check(null == session || session.isOvertaken(), "a session that is called lost is no more");
+            }
+        }
+    }
+
+    void onReceived(final DirectBuffer message)
+    {
+        switch (header.wrap(message, 0).templateId())
+        {
+            case ConnectReplyDecoder.TEMPLATE_ID ->
+                hasHeardIdentity |= 0 != new ConnectReplyDecoder().wrapAndApplyHeader(message, 0, header).identity();
+            case RedirectDecoder.TEMPLATE_ID ->
+                hasHeardIdentity |= 0 != new RedirectDecoder().wrapAndApplyHeader(message, 0, header).identity();
+            case ReplyDecoder.TEMPLATE_ID -> onReply(message);
+            // A released client would take a later code for no answer, and ask again and again.
+            case QueryReplyDecoder.TEMPLATE_ID -> user.check(!isReleased() ||
+                new QueryReplyDecoder().wrapAndApplyHeader(message, 0, header).codeRaw() < QueryCode.FAILED.value(),
+                "a released client knows each code that it gets");
+            default ->
+            {
+            }
+        }
+    }
+}

@@ -1,0 +1,130 @@
+package io.ukehi.sim.world;
+
+import io.ukehi.kv.KvClient;
+import io.ukehi.kv.KvLock;
+import io.ukehi.kv.LeaderLease;
+import io.ukehi.sim.FaultKind;
+import io.ukehi.sim.environment.SimClock;
+import java.util.List;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+
+/**
+ * The part of a {@link Program} that competes for a lock. With a {@link LeaderLease}, it begins work that it cannot
+ * stop at once whenever the lease will last for that long, as {@code ukehi lock} does. With {@link KvClient#acquire},
+ * it works by its own clock for as long as it was told, whether it polls or not.
+ */
+final class LockHolder
+{
+    private static final String NAME = "lock";
+
+    /** The store warns of each long lease. The reference keeps the level from being collected. */
+    private static final Logger STORE_LOGGER = Logger.getLogger(KvClient.class.getPackageName());
+
+    static
+    {
+        STORE_LOGGER.setLevel(Level.SEVERE);
+    }
+
+    private final Program program;
+    private final SimWorld world;
+    private final List<LockHolder> all;
+    private final long leaseNs;
+    private final boolean hasLease;
+    /** Null before the first use, and without a {@link LeaderLease}. */
+    private LeaderLease lease;
+    /** Without a {@link LeaderLease}: the result of the last call. */
+    private KvLock lock;
+    private boolean isOfClosedClient;
+    private long workEndNs;
+    /** When it asked for the lease that it trusts. */
+    private long askedNs;
+
+    LockHolder(final Program program, final List<LockHolder> all)
+    {
+        this.program = program;
+        this.world = program.world;
+        this.all = all;
+        leaseNs = program.random.between(200 * SimClock.MS, 3 * world.settings().sessionLimits.timeoutNs());
+        hasLease = program.random.nextInt(3) > 0;
+    }
+
+    /** Returns whether it trusts the lock now. */
+    boolean act(final KvClient store)
+    {
+        if (hasLease)
+        {
+            useLease(store);
+        }
+        else
+        {
+            useLock(store);
+        }
+        if (trusts())
+        {
+            world.hit(FaultKind.LOCK_HELD);
+            for (final LockHolder other : all)
+            {
+                program.check(other == this || !other.trusts(), "no two holders trust one lock at one time");
+            }
+        }
+        return trusts();
+    }
+
+    /** The lock's end is in cluster time. The time of the entry is at most that of the latest applied one. */
+    private void useLock(final KvClient store)
+    {
+        final long beganNs = world.timeNs();
+        final boolean isAnswered = program.commands(1, 0,
+            () -> lock = null == lock ? store.acquire(NAME, leaseNs) : store.renew(lock, leaseNs));
+        if (isAnswered && null != lock)
+        {
+            askedNs = beganNs;
+            workEndNs = beganNs + (lock.leaseEndTimeNs() - world.users().appliedNs()) * 19 / 20;
+        }
+    }
+
+    private void useLease(final KvClient store)
+    {
+        lease = null == lease || isOfClosedClient ? new LeaderLease(store, NAME, leaseNs) : lease;
+        isOfClosedClient = false;
+        if (!isWorking() && program.happens(20))
+        {
+            // It takes two commands after one with an unknown outcome.
+            program.commands(2, 0, lease::release);
+            return;
+        }
+        final long beganNs = world.timeNs();
+        if (program.commands(1, 1, () -> lease.doWork(program.host.nanoTime())) && world.timeNs() > beganNs &&
+            LeaderLease.NO_TOKEN != lease.token())
+        {
+            // Work that it began before a leap does not count as trust in this lease.
+            workEndNs = world.elapsedTime().leapedNs() < askedNs ? workEndNs : 0;
+            askedNs = beganNs;
+        }
+        final long workNs = program.random.nextLong(leaseNs);
+        if (lease.isHeld(program.host.nanoTime() + workNs) && !program.happens(4))
+        {
+            workEndNs = Math.max(workEndNs, world.timeNs() + workNs);
+        }
+    }
+
+    boolean isWorking()
+    {
+        return world.timeNs() < workEndNs;
+    }
+
+    /** A lease runs in cluster time, which may leap after all members were down. Only the token helps then. */
+    private boolean trusts()
+    {
+        return (isWorking() || null != lease && lease.isHeld(program.host.nanoTime())) &&
+            world.elapsedTime().leapedNs() < askedNs;
+    }
+
+    /** The program stops its work and closes its client, without releasing the lock. Its lease must end too. */
+    void onClosing()
+    {
+        workEndNs = 0;
+        isOfClosedClient = true;
+    }
+}
