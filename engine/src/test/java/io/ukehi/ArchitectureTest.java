@@ -8,7 +8,9 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyP
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static io.ukehi.ClassCycles.fileOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -20,8 +22,6 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
-import com.tngtech.archunit.library.dependencies.SliceAssignment;
-import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.aeron.Aeron;
 import io.ukehi.example.Manual;
 import io.ukehi.internal.client.link.Member;
@@ -38,7 +38,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.agrona.ErrorHandler;
@@ -293,6 +292,33 @@ class ArchitectureTest
         slices().matching(BASE + ".(**)").should().beFreeOfCycles().check(ENGINE);
     }
 
+    /**
+     * Users know the names in {@code io.ukehi.sim}, so that package has both the top and the bottom layer: the entry
+     * points, and types such as {@code Violation}.
+     */
+    @Test
+    void shouldHaveNoCyclesBetweenThePackagesOfTheSimulator()
+    {
+        final String sim = BASE + ".sim";
+        final JavaClasses simulator = new ClassFileImporter().importPackages(sim);
+        final DescribedPredicate<JavaClass> shared = describe("are for all packages",
+            type -> fileOf(type).matches("Violation|SimApplication|FaultKind|SimRandom|SimDisk.*"));
+        layeredArchitecture().consideringOnlyDependenciesInLayers().ensureAllClassesAreContainedInArchitecture()
+            .layer("entry points").definedBy(resideInAPackage(sim).and(not(shared)))
+            .layer("world").definedBy(sim + ".world")
+            .layer("scenarios").definedBy(sim + ".scenario..")
+            .layer("stepped").definedBy(sim + ".stepped")
+            .layer("environment").definedBy(sim + ".environment")
+            .layer("shared").definedBy(resideInAPackage(sim).and(shared))
+            .whereLayer("world").mayOnlyAccessLayers("stepped", "environment", "shared")
+            .whereLayer("scenarios").mayOnlyAccessLayers("stepped", "environment", "shared")
+            .whereLayer("stepped").mayOnlyAccessLayers("environment", "shared")
+            .whereLayer("environment").mayOnlyAccessLayers("shared")
+            .whereLayer("shared").mayNotAccessAnyLayer()
+            .check(simulator);
+        slices().matching(sim + ".scenario.(**)").should().notDependOnEachOther().check(simulator);
+    }
+
     /** Each part of the consensus algorithm is a row: its main class and the classes that only it uses. */
     @Test
     void shouldLetNoPartOfTheConsensusAlgorithmKnowAnother()
@@ -309,31 +335,22 @@ class ArchitectureTest
             "SnapshotDigests").map(row -> List.of(row.split(" "))).toList();
         final Set<String> connectors = Set.of("Raft", "CheckChannel", "SnapshotControl");
         final String consensus = packageOf("internal.consensus");
-        final Function<JavaClass, String> file = type -> type.getName().replaceAll(".*\\.|\\$.*", "");
         for (final List<String> part : parts)
         {
             classes().that().resideInAPackage(consensus)
-                .and(describe("are in " + part, c -> part.contains(file.apply(c))))
+                .and(describe("are in " + part, c -> part.contains(fileOf(c))))
                 .should().onlyHaveDependentClassesThat(describe("are of the same part, connect them, or are outside",
-                    user -> part.contains(file.apply(user)) || connectors.contains(file.apply(user)) ||
+                    user -> part.contains(fileOf(user)) || connectors.contains(fileOf(user)) ||
                         !resideInAPackage(consensus).test(user)))
                 .check(ENGINE);
         }
-        slices().assignedFrom(new SliceAssignment()
-        {
-            @Override
-            public SliceIdentifier getIdentifierOf(final JavaClass type)
-            {
-                return resideInAPackage(consensus).test(type) ?
-                    SliceIdentifier.of(file.apply(type)) : SliceIdentifier.ignore();
-            }
+        assertNoCycleLargerThan(1, "internal.consensus");
+    }
 
-            @Override
-            public String getDescription()
-            {
-                return "the files of the consensus algorithm";
-            }
-        }).should().beFreeOfCycles().check(ENGINE);
+    private static void assertNoCycleLargerThan(final int classCount, final String part)
+    {
+        assertEquals(List.of(), new ClassCycles(ENGINE, BASE + "." + part).largerThan(classCount),
+            "these classes of " + part + " all depend on each other");
     }
 
     @Test
