@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A client and members on which no cluster has begun, or that are of an older version. */
-@Tag("aeron")
 class NotBegunTest
 {
     private final FakeCluster cluster = new FakeCluster();

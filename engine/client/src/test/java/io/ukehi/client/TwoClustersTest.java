@@ -26,7 +26,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One list of endpoints, and members that belong to two clusters. */
-@Tag("aeron")
 @Timeout(60)
 class TwoClustersTest
 {

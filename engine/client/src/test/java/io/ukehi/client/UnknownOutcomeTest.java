@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What a client does after it has reported a command as unknown. */
-@Tag("aeron")
 @Timeout(60)
 final class UnknownOutcomeTest
 {

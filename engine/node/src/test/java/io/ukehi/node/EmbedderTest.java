@@ -27,7 +27,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** All that a program can do to the member in it, from every callback and from elsewhere, on every kind of thread. */
-@Tag("cluster")
 @Timeout(60)
 @Tag("long")
 class EmbedderTest

@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 import org.agrona.concurrent.status.CountersReader;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,7 +49,6 @@ class NodeCountersTest
     }
 
     @Test
-    @Tag("cluster")
     void shouldShowValuesToOtherProcessesUntilClosed(@TempDir final Path directory)
     {
         try (MediaDriver driver = TestDrivers.launch(directory.resolve("driver").toString());

@@ -18,7 +18,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -75,7 +74,6 @@ class EmbeddingExampleTest
     }
 
     @Test
-    @Tag("cluster")
     @Timeout(60)
     void shouldKeepAStock(@TempDir final Path directory) throws Exception
     {

@@ -70,7 +70,6 @@ class LedgerPageTest
     }
 
     @Test
-    @Tag("process")
     @Tag("long")
     @Timeout(240)
     void shouldLoseNothingWhenTheLeaderIsKilled() throws Exception

@@ -32,7 +32,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The whole of it, on real nodes: a lock, a failover, and a holder that does not know that it is none any more. */
-@Tag("cluster")
 @Timeout(120)
 @Tag("long")
 class LockFailoverTest

@@ -42,7 +42,6 @@ class OrderBookTest
     }
 
     @Test
-    @Tag("process")
     @Tag("long")
     @Timeout(240)
     void shouldTellEverybodyEverythingOnceWhenTheLeaderIsKilled() throws Exception

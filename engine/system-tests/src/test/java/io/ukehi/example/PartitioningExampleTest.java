@@ -101,7 +101,6 @@ class PartitioningExampleTest
 
     @Tag("long")
     @Test
-    @Tag("cluster")
     @Timeout(120)
     void shouldRouteKeysOverTwoClusters(@TempDir final Path directory) throws Exception
     {
@@ -164,7 +163,6 @@ class PartitioningExampleTest
     }
 
     @Test
-    @Tag("cluster")
     @Timeout(120)
     void shouldPutAKeyIntoItsGroup(@TempDir final Path directory) throws Exception
     {

@@ -24,7 +24,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * What comes in from outside and should not, at every port of every node, while commands are being committed: it is
  * counted, and changes nothing. No term rises, no command is lost, no node ends.
  */
-@Tag("cluster")
 @Timeout(60)
 class BadInputTest
 {

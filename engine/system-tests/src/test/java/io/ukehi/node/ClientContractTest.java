@@ -68,7 +68,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Breaks each rule that the manual and the Javadoc give to the program of a client. The slip must do no harm, or a
  * refusal must name the rule before anything is applied.
  */
-@Tag("cluster")
 @Tag("long")
 @Timeout(120)
 class ClientContractTest

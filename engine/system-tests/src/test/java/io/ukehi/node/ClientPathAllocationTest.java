@@ -33,7 +33,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * From a client through its session to a node and back nothing is allocated, by neither, for commands, reads and
  * messages of the state machine.
  */
-@Tag("cluster")
 @Tag("long")
 @Timeout(120)
 class ClientPathAllocationTest

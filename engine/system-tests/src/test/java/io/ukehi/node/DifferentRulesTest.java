@@ -25,7 +25,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members whose state machines are of different versions, so that the same commands lead to different states. */
-@Tag("cluster")
 @Timeout(60)
 @Tag("long")
 class DifferentRulesTest

@@ -17,7 +17,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The JVM links each method only once, so the members run in a process of their own. */
 @Tag("long")
-@Tag("cluster")
 class DutyCycleLinkageTest
 {
     private static final String ON_DUTY = "on the duty cycle: ";

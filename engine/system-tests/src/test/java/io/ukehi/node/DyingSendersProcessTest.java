@@ -36,7 +36,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * Kills the processes that send commands, and leaders too, with SIGKILL. The properties {@code ukehi.commands},
  * {@code ukehi.sender.kills} and {@code ukehi.kills} say how many commands, senders and leaders.
  */
-@Tag("process")
 @Tag("long")
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 class DyingSendersProcessTest

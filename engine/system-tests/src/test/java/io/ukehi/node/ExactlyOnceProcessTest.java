@@ -25,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Eight clients count, each with many increments in flight, while one leader after another is killed: how many
  * increments and kills is for {@code ukehi.increments} and {@code ukehi.kills} to say.
  */
-@Tag("process")
 @Tag("long")
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 @Tag("smoke")

@@ -40,7 +40,6 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members of several clusters, and their clients, on the media driver of another process. */
-@Tag("cluster")
 @Tag("long")
 @Timeout(180)
 class ExternalDriverTest

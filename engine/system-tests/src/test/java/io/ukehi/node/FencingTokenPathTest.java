@@ -28,7 +28,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The token of a command reaches its state machines, its client and its embedding program: the same one. */
-@Tag("cluster")
 @Timeout(120)
 @Tag("long")
 class FencingTokenPathTest

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A program ends its futures while the cluster has no leader. */
-@Tag("cluster")
 @Tag("long")
 @Timeout(120)
 class GivenUpCallTest

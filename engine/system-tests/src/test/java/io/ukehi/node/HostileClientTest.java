@@ -47,7 +47,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * what else the machine does falls on both alike. The other client's latencies are printed, not judged. What the
  * hostile client does itself would be done on another machine: here its threads get what CPU time the others leave.
  */
-@Tag("cluster")
 @Tag("long")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class HostileClientTest

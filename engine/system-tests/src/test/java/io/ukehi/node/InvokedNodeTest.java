@@ -33,7 +33,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Members that a thread of the application invokes, while other threads do what they may. */
-@Tag("cluster")
 @Timeout(60)
 class InvokedNodeTest
 {

@@ -24,7 +24,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands and replies as long as they may be, from end to end: over UDP and IPC, to all members and back. */
-@Tag("cluster")
 @Timeout(120)
 class LargeCommandTest
 {

@@ -17,13 +17,11 @@ import io.ukehi.raft.MemberState;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member that is reached at an address that its own machine does not have. */
-@Tag("cluster")
 @Timeout(60)
 class ListenHostTest
 {

@@ -46,7 +46,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A client that reaches the member beside it by IPC. */
-@Tag("cluster")
 @Timeout(60)
 class LocalClientTest
 {

@@ -34,7 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
  * ukehi.rate} (commands a second), {@code ukehi.changes}, {@code ukehi.transfers}, {@code ukehi.crashes} and {@code
  * ukehi.pauses} to say, and {@code ukehi.test.electionTimeoutMs} is the longest election timeout.
  */
-@Tag("process")
 @Tag("long")
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 class MembershipProcessTest

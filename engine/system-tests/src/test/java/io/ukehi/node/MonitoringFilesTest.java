@@ -33,7 +33,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The expressions of the alert rules and the dashboard find what a member really serves. */
-@Tag("cluster")
 @Timeout(120)
 class MonitoringFilesTest
 {

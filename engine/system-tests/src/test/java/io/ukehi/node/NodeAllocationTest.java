@@ -22,7 +22,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The steady state allocates nothing: many commands through a running node, less than a byte for each. */
-@Tag("cluster")
 @Timeout(120)
 @Tag("long")
 @Tag("smoke")

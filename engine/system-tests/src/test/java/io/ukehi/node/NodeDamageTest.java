@@ -23,7 +23,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Real nodes and real files, one of them damaged while its node is down. */
-@Tag("cluster")
 @Timeout(120)
 class NodeDamageTest
 {

@@ -39,7 +39,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Ends of nodes, wanted and unwanted. */
-@Tag("cluster")
 @Timeout(60)
 class NodeFailureTest
 {

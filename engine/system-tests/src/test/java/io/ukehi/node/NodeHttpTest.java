@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The HTTP endpoint of running members. */
-@Tag("cluster")
 @Timeout(120)
 class NodeHttpTest
 {

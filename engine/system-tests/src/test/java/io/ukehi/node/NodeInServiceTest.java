@@ -27,7 +27,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** What a service needs of its node: events, logs and health. */
-@Tag("cluster")
 @Timeout(120)
 class NodeInServiceTest implements NodeListener, System.Logger
 {

@@ -34,7 +34,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What keeps a node from starting is said in a sentence, and nothing is left behind: the next attempt succeeds. */
-@Tag("cluster")
 @Timeout(60)
 class NodeLaunchTest
 {

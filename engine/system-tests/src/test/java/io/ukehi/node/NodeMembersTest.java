@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members that come, go and move, with real nodes; asked for by the embedding program. */
-@Tag("aeron")
 @Timeout(120)
 class NodeMembersTest
 {

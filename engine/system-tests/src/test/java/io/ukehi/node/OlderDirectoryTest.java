@@ -26,7 +26,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real nodes that start on directories as the earlier implementation left them. */
-@Tag("cluster")
 @Timeout(120)
 @Tag("long")
 class OlderDirectoryTest

@@ -19,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
  * The state machine sends messages to one client's session and to the subscriber of a topic, while one leader after the
  * other is killed. How many messages and kills is for {@code ukehi.pushes} and {@code ukehi.kills} to say.
  */
-@Tag("process")
 @Tag("long")
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 class PushProcessTest

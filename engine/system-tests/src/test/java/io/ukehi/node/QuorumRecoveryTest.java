@@ -32,7 +32,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** A cluster of three of which two are given up, and come back all the same. */
-@Tag("aeron")
 @Timeout(120)
 class QuorumRecoveryTest
 {

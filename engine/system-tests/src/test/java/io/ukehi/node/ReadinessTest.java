@@ -11,7 +11,6 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 /** A rolling restart stops the next member as soon as the last one is ready. */
-@Tag("cluster")
 @Tag("long")
 @Timeout(120)
 class ReadinessTest

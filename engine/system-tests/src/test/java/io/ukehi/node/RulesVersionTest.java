@@ -30,7 +30,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members are upgraded one after the other to a program with another state machine version. */
-@Tag("aeron")
 @Timeout(120)
 class RulesVersionTest
 {

@@ -29,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Member 1 is the first site. Its learners 2, 3 and 4 are stopped one after the other, so their logs differ. */
-@Tag("aeron")
 @Timeout(120)
 @Tag("long")
 class SecondSiteTest

@@ -27,7 +27,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A command or a query that takes several election timeouts. */
-@Tag("cluster")
 @Timeout(60)
 @Tag("long")
 class SlowCommandTest

@@ -23,7 +23,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Every stage of a command is marked, in a cluster that runs, and each no earlier than the one before. */
-@Tag("cluster")
 @Timeout(120)
 @Tag("long")
 class StageTest

@@ -19,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Timers come due while one leader after another is killed: how many timers and kills is for {@code ukehi.timers} (up
  * to a million) and {@code ukehi.kills} to say.
  */
-@Tag("process")
 @Tag("long")
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 class TimerProcessTest

@@ -29,7 +29,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Several groups in each member. */
-@Tag("cluster")
 @Timeout(120)
 class UkehiGroupsTest
 {

@@ -45,7 +45,6 @@ class WaitingNodeTest
     @Tag("long")
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Tag("cluster")
     @Timeout(120)
     void shouldSleepWhileThereIsNothingToDo(final boolean isSecured) throws Exception
     {
@@ -64,7 +63,6 @@ class WaitingNodeTest
 
     @Tag("long")
     @Test
-    @Tag("cluster")
     @Timeout(120)
     void shouldWakeEveryMillisecondWhenTheStateMachineHasBackgroundWork() throws Exception
     {
@@ -111,7 +109,6 @@ class WaitingNodeTest
     @Tag("long")
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Tag("cluster")
     @Timeout(120)
     void shouldSleepWhileAClientByIpcWantsNothing(final boolean isSecured) throws Exception
     {

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that watch keys of a running cluster. */
-@Tag("cluster")
 @Timeout(120)
 class WatchTest
 {

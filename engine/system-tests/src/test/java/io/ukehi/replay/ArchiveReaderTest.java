@@ -33,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** A read model that was down catches up from the archive, and goes on with the running member. */
-@Tag("cluster")
 @Tag("long")
 @Timeout(120)
 class ArchiveReaderTest

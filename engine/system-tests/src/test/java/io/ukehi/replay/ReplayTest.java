@@ -46,7 +46,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Replays of what one embedded member has recorded. */
-@Tag("cluster")
 @Timeout(120)
 class ReplayTest
 {

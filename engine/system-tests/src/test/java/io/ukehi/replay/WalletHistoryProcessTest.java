@@ -26,7 +26,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The five questions of the manual's page on backups, for the wallet in a jar with the layout of Spring Boot. */
-@Tag("cluster")
 @Tag("long")
 @Timeout(240)
 class WalletHistoryProcessTest

@@ -21,7 +21,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * anything durable any more, and what it told before is there. {@code msync} is not in use: a mapping is never fsynced,
  * its file is.
  */
-@Tag("process")
 @Tag("long")
 @Timeout(120)
 @BothWriteModes

@@ -36,7 +36,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
  * without a flush of its journal. Afterwards all entries are there that the process knew to be durable. Needs root,
  * {@code mkfs.ext4} and {@code xfs_io}; the system property {@code ukehi.powercuts} says how many cuts.
  */
-@Tag("process")
 @Tag("long")
 @Timeout(600)
 @BothWriteModes

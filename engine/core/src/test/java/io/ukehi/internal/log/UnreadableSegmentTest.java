@@ -27,7 +27,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * Bytes that cannot be read are damage. Through a mapping they would end the process, so that each story is told in a
  * process of its own, which has to live to tell what it found.
  */
-@Tag("process")
 @Timeout(120)
 class UnreadableSegmentTest
 {

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a browser makes of the page. Skipped where there is no Chromium. */
-@Tag("process")
 @Timeout(120)
 class PageTest
 {

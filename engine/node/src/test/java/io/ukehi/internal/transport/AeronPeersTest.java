@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Over a real media driver and the loopback network; in real time, but for a second or two each. */
-@Tag("aeron")
 @Timeout(60)
 class AeronPeersTest extends PeerLinkTest
 {

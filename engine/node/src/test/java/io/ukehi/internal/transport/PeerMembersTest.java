@@ -13,12 +13,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Links come and go with the members, and with who introduces himself; over real media drivers. */
-@Tag("aeron")
 @Timeout(60)
 class PeerMembersTest
 {

@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Peers that start late, come back, or cannot be reached, over a real media driver. */
-@Tag("aeron")
 @Timeout(60)
 class PeerReturnTest extends PeerLinkTest
 {

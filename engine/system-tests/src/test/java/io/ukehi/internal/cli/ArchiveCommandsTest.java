@@ -46,7 +46,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands for an archive, with embedded members that write one. */
-@Tag("cluster")
 @Timeout(120)
 class ArchiveCommandsTest
 {

@@ -52,7 +52,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** {@code ukehi backup} and {@code ukehi restore} with running members. */
-@Tag("cluster")
 @Timeout(180)
 class BackupCommandTest
 {

@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the pages about backups and recovery tell an operator to do with a copied directory brings the data back. */
-@Tag("aeron")
 @Timeout(120)
 @Tag("long")
 class BackupPageTest

@@ -29,7 +29,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Members as processes of their own, SIGKILL and SIGTERM. */
-@Tag("process")
 @Tag("long")
 @Timeout(120)
 class ClusterProcessTest

@@ -21,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
  * A cluster of real processes, one of which has a disk that fails from some moment on, by {@code strace}, or is started
  * on a damaged log: it ends or refuses as promised, the others go on, and a start brings it back with everything.
  */
-@Tag("process")
 @Tag("long")
 @Timeout(300)
 class FailingDiskClusterTest

@@ -51,7 +51,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an operator sees of a single member. */
-@Tag("cluster")
 @Timeout(120)
 class FirstWeekTest
 {

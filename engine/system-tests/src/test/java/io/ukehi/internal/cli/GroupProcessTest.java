@@ -13,7 +13,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members with several groups as processes of their own. */
-@Tag("process")
 @Tag("long")
 @Timeout(240)
 class GroupProcessTest

@@ -25,7 +25,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code ukehi lock} against a real node: the command has the token, and runs only while the lock is held. */
-@Tag("cluster")
 @Timeout(120)
 class LockCommandTest
 {

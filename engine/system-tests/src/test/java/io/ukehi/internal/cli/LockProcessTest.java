@@ -27,7 +27,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** {@code ukehi lock} as a process that somebody ends: what it runs, and has started itself, does not outlive it. */
-@Tag("process")
 @Timeout(120)
 @EnabledOnOs(OS.LINUX)
 @Tag("long")

@@ -19,7 +19,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** {@code ukehi members} and its subcommands, of a cluster of one that becomes one of two and of one again. */
-@Tag("aeron")
 @Timeout(60)
 @Tag("long")
 class MembersCommandTest

@@ -27,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
  * lose packets: where a member reaches a majority both ways there is a leader, and it stays. How long each network is
  * looked at is for {@code ukehi.watch.seconds} to say. Only where the machine lets a network be made.
  */
-@Tag("process")
 @Tag("long")
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 class NetworkProcessTest

@@ -29,7 +29,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** {@code --output json}, {@code export} and {@code import}, with a member. */
-@Tag("cluster")
 @Timeout(120)
 class OutputTest
 {

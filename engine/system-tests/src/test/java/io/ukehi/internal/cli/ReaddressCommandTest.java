@@ -19,7 +19,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** {@code ukehi members readdress}, of a cluster of three that comes back with other ports. */
-@Tag("aeron")
 @Timeout(120)
 @Tag("long")
 class ReaddressCommandTest

@@ -41,7 +41,6 @@ import org.junit.jupiter.api.io.TempDir;
  * watch, a subscription to a topic and a subscriber of the log must each get every value once and in order. Each starts
  * again from the text of its position ({@code ukehi.restarts}), throws now and then, and is cut off.
  */
-@Tag("process")
 @Tag("long")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class ReadersProcessTest

@@ -19,7 +19,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** {@code ukehi rules-version} and what operators see of it, on one member with two groups. */
-@Tag("aeron")
 @Timeout(60)
 @Tag("long")
 class RulesVersionCommandTest

@@ -38,7 +38,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * The commands in the manual's blocks succeed on a real cluster, in the order in which they stand. Only addresses and
  * directories differ. Commands that run a cluster, a load, a bridge or the simulator are left out.
  */
-@Tag("aeron")
 @Tag("long")
 @Timeout(300)
 class ShownCommandsTest

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Snapshots of members that are processes: their transfer, their room on the disk, and a start from one. */
-@Tag("process")
 @Tag("long")
 @Timeout(180)
 class SnapshotProcessTest

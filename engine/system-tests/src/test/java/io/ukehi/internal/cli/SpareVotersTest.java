@@ -21,7 +21,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@code ukehi status} says of voters that do not count. */
-@Tag("cluster")
 @Tag("long")
 @Timeout(180)
 class SpareVotersTest

@@ -21,7 +21,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** {@code ukehi get} where nobody leads, and what it leaves in the log where somebody does. */
-@Tag("aeron")
 @Timeout(120)
 @Tag("long")
 class StaleReadTest

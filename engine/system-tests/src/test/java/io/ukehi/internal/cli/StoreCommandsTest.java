@@ -38,7 +38,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The commands of the store as people type them, against a real node. */
-@Tag("cluster")
 @Timeout(120)
 class StoreCommandsTest
 {

@@ -16,7 +16,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The launcher says nothing when the training fails, so it would go unnoticed. */
-@Tag("process")
 @Tag("long")
 class AotTrainingTest
 {

@@ -39,7 +39,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands that talk to members with several groups. On the ring of two, the key "a" is in group 0 and "b" in 1. */
-@Tag("cluster")
 @Timeout(120)
 class GroupCommandsTest
 {

@@ -31,7 +31,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The launcher in a tree of its own, with a small program in the place of the tool. */
-@Tag("process")
 @Timeout(120)
 class LauncherTest
 {

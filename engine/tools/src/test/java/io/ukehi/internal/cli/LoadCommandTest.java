@@ -47,7 +47,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code ukehi load} and {@code ukehi node --echo}, with a member in this process. */
-@Tag("cluster")
 @Timeout(120)
 class LoadCommandTest
 {
