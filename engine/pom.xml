@@ -129,6 +129,8 @@
                                     <fileset dir="${project.build.directory}" includes="ukehi-*.jar,lib/ukehi-*.jar"
                                              excludes="**/*-${project.version}.jar,*-${project.version}-tests.jar,*-${project.version}-sources.jar"/>
                                 </delete>
+                                <!-- With it, the launcher also runs in a copy of this build that has no sources. -->
+                                <copy file="../src/build/source-tree.bash" todir="${project.build.directory}/lib"/>
                             </target>
                         </configuration>
                     </execution>

@@ -3,7 +3,7 @@
     <id>archive</id>
     <formats><format>tar.gz</format></formats>
     <files>
-        <file><source>target/launcher/ukehi</source><outputDirectory>bin</outputDirectory><fileMode>0755</fileMode></file>
+        <file><source>../../ukehi</source><outputDirectory>bin</outputDirectory><fileMode>0755</fileMode></file>
         <file><source>../../LICENSE</source></file>
     </files>
     <fileSets>

@@ -50,13 +50,12 @@
                 </executions>
             </plugin>
             <plugin>
-                <!-- An installed launcher never builds, so it gets none of the lines for that. -->
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-antrun-plugin</artifactId>
                 <executions>
                     <execution><id>readable-jar</id><phase>none</phase></execution>
                     <execution>
-                        <id>launcher</id>
+                        <id>other-versions</id>
                         <phase>prepare-package</phase>
                         <goals><goal>run</goal></goals>
                         <configuration>
@@ -64,9 +63,6 @@
                                 <!-- The manual's commands find the packages by a pattern, so those of another version must go. -->
                                 <mkdir dir="${project.build.directory}"/>
                                 <delete><fileset dir="${project.build.directory}" includes="ukehi-*.tar.gz,ukehi_*"/></delete>
-                                <copy file="../../ukehi" todir="${project.build.directory}/launcher" overwrite="true"/>
-                                <replaceregexp file="${project.build.directory}/launcher/ukehi" flags="gs" replace=""
-                                               match=" *# BEGIN source tree\n.*?# END source tree\n"/>
                             </target>
                         </configuration>
                     </execution>

@@ -26,6 +26,7 @@ class TroubleshootingPageTest
         return Repository.sources("main").stream().map(Manual::read)
             .map(source -> source.replaceAll("\"\\s*\\+\\s*\"", ""))
             .collect(Collectors.joining("\n")) + Manual.read(Repository.ROOT.resolve("ukehi")) +
+            Manual.read(Repository.ROOT.resolve("src/build/source-tree.bash")) +
             Manual.read(Repository.ROOT.resolve("src/main/dist/prometheus-alerts.yml"));
     }
 

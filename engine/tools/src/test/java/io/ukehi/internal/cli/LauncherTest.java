@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LauncherTest
 {
     private static final Path LAUNCHER = Repository.ROOT.resolve("ukehi");
+    private static final String TREE_FUNCTIONS = "src/build/source-tree.bash";
 
     private static final String JDK = System.getProperty("java.home");
 
@@ -73,6 +74,8 @@ class LauncherTest
     {
         Files.copy(LAUNCHER, tree.resolve("ukehi"));
         assertTrue(tree.resolve("ukehi").toFile().setExecutable(true));
+        Files.createDirectories(tree.resolve(TREE_FUNCTIONS).getParent());
+        Files.copy(Repository.ROOT.resolve(TREE_FUNCTIONS), tree.resolve(TREE_FUNCTIONS));
         Files.createDirectories(tree.resolve("engine/target/lib"));
         output = tree.resolve("output");
         jar = tree.resolve("engine/target/ukehi-engine-1.jar");
