@@ -41,6 +41,7 @@
                         <goals><goal>add-test-source</goal></goals>
                         <configuration>
                             <sources>
+                                <source>../src/test/java/io/ukehi/example</source>
                                 <source>../../src/examples/ledger/src/main/java</source>
                                 <source>../../src/examples/ledger/src/test/java</source>
                                 <source>../../src/examples/order-book/src/main/java</source>

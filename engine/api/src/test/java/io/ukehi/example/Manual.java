@@ -62,10 +62,11 @@ public final class Manual
     /** Whether some code is a part of a class in this package or of an example, but for its indentation. */
     public static boolean isExcerpt(final String code)
     {
-        try (Stream<Path> files = Stream.concat(
+        try (Stream<Path> files = Stream.of(
+            Files.list(Repository.ROOT.resolve("engine/src/test/java/io/ukehi/example")),
             Files.list(Repository.ROOT.resolve("engine/system-tests/src/test/java/io/ukehi/example")),
             Files.walk(Repository.ROOT.resolve("src/examples"))
-                .filter(file -> file.toString().matches(".*\\.(java|yml)"))))
+                .filter(file -> file.toString().matches(".*\\.(java|yml)"))).flatMap(paths -> paths))
         {
             return files.anyMatch(file -> unindented(read(file)).contains(unindented(code)));
         }
