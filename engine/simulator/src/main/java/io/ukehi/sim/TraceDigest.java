@@ -7,10 +7,14 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** Runs a seed, and computes the SHA-256 of each simulation's trace or story. */
 final class TraceDigest
 {
+    /** Messages about exceptions name classes and lines. Moving code changes these, and must not change a digest. */
+    private static final Pattern PLACE_IN_CODE = Pattern.compile("io\\.ukehi\\.[\\w.$]+(\\(\\w+\\.java:\\d+\\))?");
+
     private final MessageDigest sha;
     private long lines;
 
@@ -73,7 +77,7 @@ final class TraceDigest
     private void add(final String line)
     {
         lines++;
-        sha.update(line.getBytes(StandardCharsets.UTF_8));
+        sha.update(PLACE_IN_CODE.matcher(line).replaceAll("").getBytes(StandardCharsets.UTF_8));
         sha.update((byte)'\n');
     }
 }
