@@ -36,7 +36,11 @@
             </plugin>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
-                <configuration><excludes><exclude>src/**</exclude></excludes></configuration>
+                <configuration>
+                    <excludes><exclude>src/**</exclude></excludes>
+                    <!-- Some steps of .ci skip what the ordinary build has compiled, but that build lacks this module. -->
+                    <skipMain>false</skipMain>
+                </configuration>
             </plugin>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId><artifactId>maven-checkstyle-plugin</artifactId>
