@@ -347,6 +347,13 @@ class ArchitectureTest
         assertNoCycleLargerThan(1, "internal.consensus");
     }
 
+    /** An embedder reads this package first, and can understand a cycle only as a whole. */
+    @Test
+    void shouldHaveNoCycleOfMoreThanFiveClassesInTheNode()
+    {
+        assertNoCycleLargerThan(5, "node");
+    }
+
     private static void assertNoCycleLargerThan(final int classCount, final String part)
     {
         assertEquals(List.of(), new ClassCycles(ENGINE, BASE + "." + part).largerThan(classCount),
