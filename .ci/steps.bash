@@ -11,7 +11,7 @@ readonly FAULT_PARTS=20
 # Lists the files whose change outdates a step's result: sources_of STEP
 sources_of()
 {
-    local manual='README\.md$|^src/site/'
+    local manual='(README|CHANGELOG|CONTRIBUTING)\.md$|^src/site/'
     case $1 in
         seeds/* | faults/* | branches)
             all_files | grep -E '^(\.ci/|\.mvn/|mvnw|pom\.xml|codecs/|engine/|src/build/|src/examples/)' ;;

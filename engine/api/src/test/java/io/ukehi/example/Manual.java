@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The pages of the manual and the READMEs, for tests that compare them with the product. */
+/** The pages of the manual and those beside it, for tests that compare them with the product. */
 public final class Manual
 {
     static final Path DIRECTORY = Repository.ROOT.resolve("src/site/markdown");
@@ -36,7 +36,8 @@ public final class Manual
         {
             throw new UncheckedIOException(ex);
         }
-        Stream.of("README.md", "src/examples/order-book/README.md").map(Repository.ROOT::resolve)
+        Stream.of("README.md", "CHANGELOG.md", "CONTRIBUTING.md", "src/examples/order-book/README.md")
+            .map(Repository.ROOT::resolve)
             .forEach(file -> pages.put(file, read(file)));
         return pages;
     }

@@ -70,7 +70,7 @@ class LinksPageTest
         for (final Path page : Manual.pages().keySet())
         {
             final String name = Manual.DIRECTORY.relativize(page).toString().replace('\\', '/').replace(".md", "");
-            if (!name.endsWith("README"))
+            if (page.startsWith(Manual.DIRECTORY))
             {
                 assertTrue("index".equals(name) || index.contains("](" + name + ".md)"), name);
                 assertTrue(navigation.contains("href=\"" + name + ".html\""), name);
