@@ -39,13 +39,13 @@ final class TableAccess
     /** A callback begins or ends on this thread. */
     void nextPeriod()
     {
-        if (!isRunning())
-        {
-            throw notRunning();
-        }
+        // Only a running machine has an owner, so the usual callback needs neither the volatile read nor the store.
         if (Thread.currentThread() != owner)
         {
-            // The garbage collector makes the store cost more than the comparison.
+            if (!isRunning())
+            {
+                throw notRunning();
+            }
             owner = Thread.currentThread();
         }
         period++;

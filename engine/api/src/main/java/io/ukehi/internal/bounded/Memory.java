@@ -201,7 +201,7 @@ public final class Memory
         {
             UnsafeApi.copyMemory(source, from, target, to, length);
         }
-        else if (length >= STRIPE_LENGTH)
+        else if (length >= 2 * STRIPE_LENGTH)
         {
             moveStripes(source, from, target, to, length);
         }
@@ -229,7 +229,10 @@ public final class Memory
         }
     }
 
-    /** Copies up to four stripes. A loop would make the JIT save its registers for a safepoint. */
+    /**
+     * Copies two to four stripes. A loop would make the JIT save its registers for a safepoint. Short rows must not
+     * come here, because tables are slower once this code is part of all their copies.
+     */
     private static void moveStripes(
         final byte[] source, final long from, final byte[] target, final long to, final int length)
     {
