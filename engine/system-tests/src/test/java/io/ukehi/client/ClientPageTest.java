@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.Repository;
 import io.ukehi.example.Manual;
-import io.ukehi.example.PagePrograms;
 import io.ukehi.kv.KvCodec;
 import io.ukehi.kv.KvTransaction;
 import java.io.IOException;
@@ -16,7 +15,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** What the book says of the client is so. */
 class ClientPageTest
@@ -52,23 +50,5 @@ class ClientPageTest
         assertEquals(KvTransaction.MAX_COUNT, limit("Transaction"));
         assertEquals(KvTransaction.MAX_TTL_NS, TimeUnit.DAYS.toNanos(limit("Time to live")));
         assertEquals(KvCodec.MAX_LEASE_NS, TimeUnit.HOURS.toNanos(limit("Lease of a lock")));
-    }
-
-    @Test
-    void shouldShowAProgramThatCompiles(@TempDir final Path directory)
-    {
-        assertEquals(1, PagePrograms.compile(page, directory));
-    }
-
-    @Test
-    void shouldShowAReadModelThatCompiles(@TempDir final Path directory) throws IOException
-    {
-        assertEquals(2, PagePrograms.compile(Files.readString(PAGE.resolveSibling("read-models.md")), directory));
-    }
-
-    @Test
-    void shouldShowSamplesForKeysAndNamesThatCompile(@TempDir final Path directory) throws IOException
-    {
-        assertEquals(2, PagePrograms.compile(Files.readString(PAGE.resolveSibling("exactly-once.md")), directory));
     }
 }

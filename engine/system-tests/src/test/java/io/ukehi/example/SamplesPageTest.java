@@ -1,43 +1,32 @@
 package io.ukehi.example;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.nio.file.Path;
-import java.util.Map;
-import java.util.regex.Matcher;
+import io.ukehi.Repository;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** Java samples compile, with the names in {@link Surroundings} unless they are whole or parts of tested programs. */
+/** Each Java sample is a part of a tested program, or a test runs it as a {@link Sample}. */
 @Tag("compute")
 class SamplesPageTest
 {
-    private static final Pattern SAMPLE = Pattern.compile("```java\n((?:import [^\n]+\n)*)(.*?)```", Pattern.DOTALL);
+    private static final Pattern USE = Pattern.compile("Sample\\.of\\(\"([^\"]+)\", \"([^\"]+)\"");
 
     @Test
     @Tag("long")
-    void shouldShowSamplesThatCompile(@TempDir final Path directory)
+    void shouldHaveATestForEachSample() throws IOException
     {
-        final StringBuilder programs = new StringBuilder();
-        int count = 0;
-        for (final Map.Entry<Path, String> page : Manual.pages().entrySet())
-        {
-            final Matcher sample = SAMPLE.matcher(page.getValue());
-            while (sample.find())
-            {
-                if (!sample.group(2).contains(" class ") && !Manual.isExcerpt(sample.group(2)))
-                {
-                    programs.append("```java\n").append(sample.group(1))
-                        .append("public abstract class Sample").append(++count)
-                        .append(" extends io.ukehi.example.Surroundings\n{\nvoid run() throws Exception\n{\n")
-                        .append(sample.group(2)).append("}\n}\n```\n");
-                }
-            }
-        }
-        assertTrue(count > 0, "the manual has samples");
-        assertEquals(count, PagePrograms.compile(programs.toString(), directory));
+        final List<String> tested = new ArrayList<>();
+        Repository.sources("test").stream().flatMap(file -> USE.matcher(Manual.read(file)).results())
+            .forEach(use -> tested.add(Sample.block(use.group(1), use.group(2))));
+        // ReadmeTest runs this one.
+        tested.add(Sample.blocks(Manual.read(Repository.ROOT.resolve("README.md"))).findFirst().orElseThrow());
+
+        assertEquals(List.of(), Manual.pages().values().stream().flatMap(Sample::blocks)
+            .filter(block -> !tested.contains(block) && !Manual.isExcerpt(block)).toList());
     }
 }

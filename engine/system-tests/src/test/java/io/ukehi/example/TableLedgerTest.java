@@ -5,13 +5,11 @@ import com.example.ledger.TableLedger;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.statemachine.StateMachine;
 import io.ukehi.testkit.StateMachineTester;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -48,12 +46,5 @@ class TableLedgerTest
         // Tables set 20 MiB aside for the changes of one command.
         assertEquals(machines.getLast().stateCapacity() - (10 << 20), machines.getFirst().stateCapacity());
         machines.forEach(StateMachine::onStop);
-    }
-
-    @Test
-    @Tag("long")
-    void shouldShowAWalkThatCompilesInTheManual(@TempDir final Path directory)
-    {
-        assertEquals(1, PagePrograms.compile(Manual.page("buffers.md"), directory));
     }
 }

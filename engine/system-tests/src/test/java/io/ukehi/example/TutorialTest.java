@@ -9,7 +9,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -40,13 +39,5 @@ class TutorialTest
             final String pom = Files.readString(examples.resolve(name).resolve("pom.xml"));
             assertTrue(pom.contains("ukehi.version>" + version.group(1)), name);
         }
-    }
-
-    @Test
-    @Tag("long")
-    void shouldShowTypedProgramsThatCompile(@TempDir final Path directory)
-    {
-        assertEquals(4, PagePrograms.compile(Manual.page("typed.md"), directory));
-        assertEquals(2, PagePrograms.compile(Manual.page("changing.md"), directory));
     }
 }

@@ -18,8 +18,7 @@ import io.ukehi.client.QueryAnswer;
 import io.ukehi.client.QueryRejectedException;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.client.UkehiClientException;
-import io.ukehi.example.Manual;
-import io.ukehi.example.PagePrograms;
+import io.ukehi.example.Sample;
 import io.ukehi.raft.MemberState;
 import io.ukehi.raft.QueryOutcome;
 import io.ukehi.raft.ReadConsistency;
@@ -27,8 +26,6 @@ import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.StateMachine;
 import java.io.IOException;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
@@ -361,12 +358,8 @@ class AsyncClientTest
     void shouldRunTheFirstProgramOfThePage(@TempDir final Path classes) throws Exception
     {
         final ClientContext context = start(1);
-        PagePrograms.compile(Manual.page("client.md").replaceFirst("\"1=[^\"]+\"", '"' + context.endpoints() + '"'),
-            classes);
-        try (URLClassLoader loader = new URLClassLoader(new URL[]{classes.toUri().toURL()}))
-        {
-            loader.loadClass("Send").getMethod("main", String[].class).invoke(null, (Object)new String[0]);
-        }
+        Sample.of("client.md", "class Send", classes).at(context.endpoints(), context.clusterId())
+            .call("Send", "main", (Object)new String[0]);
         try (UkehiClient reader = UkehiClient.connect(context))
         {
             assertEquals(1, count(reader.read(ReadConsistency.stale(Duration.ZERO), "hello".getBytes())));

@@ -2,8 +2,7 @@ package io.ukehi.replay;
 
 import io.ukehi.Await;
 import io.ukehi.LocalMembers;
-import io.ukehi.example.Manual;
-import io.ukehi.example.PagePrograms;
+import io.ukehi.example.Sample;
 import io.ukehi.internal.archive.Entries;
 import io.ukehi.internal.archive.Recording;
 import io.ukehi.internal.archive.Timelines;
@@ -311,9 +310,14 @@ class ReplayTest
 
     @Test
     @Tag("long")
-    void shouldCompileTheProgramOfTheManual(@TempDir final Path classes)
+    void shouldPrintTheRefusalsWithTheProgramOfTheManual(@TempDir final Path classes)
     {
-        assertEquals(1, PagePrograms.compile(Manual.section(Manual.page("backup.md"), "Replay"), classes));
+        final List<ReplayStep> steps = steps(archive(), new Bank());
+        final Sample sample = Sample.of("backup.md", "class Refusals", classes)
+            .withLiteral("2030-01-08 14:00", steps.getFirst().timeOfDay());
+
+        assertEquals(List.of(steps.get(1).timeOfDay() + " Pay[account=ann, amount=-11]: overdrawn"),
+            Sample.printedBy(() -> sample.call("Refusals", "print", root.resolve("archive"), new Bank())));
     }
 
     private static String print(final int exitCode, final String... args)
