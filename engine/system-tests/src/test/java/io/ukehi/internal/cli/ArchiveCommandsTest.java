@@ -266,7 +266,9 @@ class ArchiveCommandsTest
             "--identity", first.getString("clusterIdentity")), () -> printed);
         launch("late", 1, context -> context.archiveDirectoryName(null));
         assertEquals("good", get(0, "a"));
-        assertEquals(term, groups.group(0).term());
+        // Each restore takes its term from the clock, and the election adds one.
+        final long lateTerm = groups.group(0).term();
+        assertTrue(lateTerm >= term && lateTerm <= Terms.at(System.currentTimeMillis()) + 1, lateTerm + ", " + term);
     }
 
     @Tag("long")

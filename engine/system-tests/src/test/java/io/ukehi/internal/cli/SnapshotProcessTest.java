@@ -96,10 +96,12 @@ class SnapshotProcessTest
             bench.client().takeSnapshot(id, Duration.ofSeconds(10));
             SnapshotWorkbench.await(
                 120, "a snapshot", () -> bench.counter(id, NodeCounters.Kind.SNAPSHOT_INDEX) > 0);
-            final long snapshotIndex = bench.counter(id, NodeCounters.Kind.SNAPSHOT_INDEX);
             bench.fill(20_000, 1000, SMALL_LENGTH);
             final long last = bench.status(bench.leaderId()).commitIndex();
             SnapshotWorkbench.await(60, "all applied", () -> bench.status(id).appliedIndex() >= last);
+            // The client retries its request if the member answers late, so a second snapshot may follow the first.
+            final long snapshotIndex = bench.counter(id, NodeCounters.Kind.SNAPSHOT_INDEX);
+            assertTrue(snapshotIndex < last, "log follows the snapshot");
             bench.cluster.kill(id);
             // What is left of the counters of the run before says nothing of this one.
             IoUtil.delete(new File(bench.cluster.aeronDirectory(id)), true);
