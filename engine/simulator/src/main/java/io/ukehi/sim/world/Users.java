@@ -27,7 +27,7 @@ final class Users
     private final List<LockHolder> holders = new ArrayList<>();
     /** By the index of an entry: whether the {@link SessionClosingMachine} closes its session. */
     private final Map<Long, Boolean> shutOut = new HashMap<>();
-    private final boolean hasDoorman;
+    private final boolean closesSessions;
     private final boolean hasLock;
     private final boolean isRestingAtLast;
     /** All users have this wall clock, because they tell each other when a key was first sent. */
@@ -52,7 +52,7 @@ final class Users
         this.random = random;
         members = Configuration.ofVoters(IntStream.rangeClosed(1, settings.members).toArray());
         formerMembers = (1L << settings.members + 1) - 2;
-        hasDoorman = 0 == random.nextInt(3);
+        closesSessions = 0 == random.nextInt(3);
         hasLock = world.dialect().isKeyValue() && 0 == random.nextInt(4);
         isRestingAtLast = 0 == random.nextInt(hasLock ? 2 : 6);
         clock = new SimClock(random, 0);
@@ -225,7 +225,7 @@ final class Users
     /** Whether the state machine closes the session of an entry. A holder of a lock could not know that in time. */
     boolean shutsOut(final long index, final boolean isNew)
     {
-        return hasDoorman && shutOut.computeIfAbsent(index, key ->
+        return closesSessions && shutOut.computeIfAbsent(index, key ->
         {
             final boolean isMaintained = world.timeNs() < maintenanceEndNs;
             final boolean isSo = !world.isHealed() &&

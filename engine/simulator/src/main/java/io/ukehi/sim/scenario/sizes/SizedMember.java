@@ -54,8 +54,8 @@ final class SizedMember extends SteppedMember
     void changeMemory()
     {
         stateMemory = random.between(SEGMENT, MAX_MEMORY >> random.nextInt(4));
-        keyMemory = random.between(SEGMENT, MAX_MEMORY >> random.nextInt(4));
-        defaultKeys = keyMemory >> random.nextInt(4);
+        keyMemory = world.isKeyMemoryAmple ? MAX_MEMORY : random.between(SEGMENT, MAX_MEMORY >> random.nextInt(4));
+        defaultKeys = keyMemory >> random.nextInt(world.isKeyMemoryAmple ? 2 : 4);
         end(false, 0);
     }
 

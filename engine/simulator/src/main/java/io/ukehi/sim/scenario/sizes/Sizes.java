@@ -41,6 +41,8 @@ public final class Sizes extends SteppedCluster<SizedMember>
     /** The share of the state's size that its snapshot has. */
     final int writtenPercent = random.nextBoolean() ? 100 : random.between(40, 100);
     final int commandsPerStep = random.between(2, 10);
+    /** Whether the memory holds more keys than a shared disk does, so that only the free space limits the keys. */
+    final boolean isKeyMemoryAmple = areDisksShared && random.nextBoolean();
     Load load = Load.NONE;
 
     private int lastId;
@@ -204,6 +206,6 @@ public final class Sizes extends SteppedCluster<SizedMember>
     protected String settings()
     {
         return founders + " founders, " + commandsPerStep + " commands in a step, snapshots of " + writtenPercent +
-            " %" + (areDisksShared ? ", shared disks" : "");
+            " %" + (areDisksShared ? ", shared disks" : "") + (isKeyMemoryAmple ? ", ample memory for keys" : "");
     }
 }
