@@ -41,7 +41,7 @@
                         <goals><goal>add-test-source</goal></goals>
                         <configuration>
                             <sources>
-                                <source>../src/test/java/io/ukehi/example</source>
+                                <source>${project.build.directory}/samples</source>
                                 <source>../../src/examples/ledger/src/main/java</source>
                                 <source>../../src/examples/ledger/src/test/java</source>
                                 <source>../../src/examples/order-book/src/main/java</source>
@@ -58,11 +58,24 @@
                 <executions><execution><id>default-jar</id><phase>none</phase></execution></executions>
             </plugin>
             <plugin>
-                <!-- Maven puts this directory on the class path, and javac warns if it is missing. -->
                 <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId>
                 <executions>
                     <execution><id>readable-jar</id><phase>none</phase></execution>
                     <execution>
+                        <!-- The source root of this sample also has tests, which need the engine's finished jar. -->
+                        <id>samples</id>
+                        <phase>generate-test-sources</phase>
+                        <goals><goal>run</goal></goals>
+                        <configuration>
+                            <target>
+                                <sync todir="${project.build.directory}/samples">
+                                    <fileset dir="${project.basedir}/../src/test/java" includes="io/ukehi/example/**"/>
+                                </sync>
+                            </target>
+                        </configuration>
+                    </execution>
+                    <execution>
+                        <!-- Maven puts this directory on the class path, and javac warns if it is missing. -->
                         <id>no-classes</id>
                         <phase>generate-test-sources</phase>
                         <goals><goal>run</goal></goals>

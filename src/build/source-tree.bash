@@ -3,7 +3,10 @@
 # unless UKEHI_NO_BUILD is set. It runs a copy of them in .ukehi, so a build does not disturb a node.
 # shellcheck disable=SC2034,SC2154 # The launcher sets here and jdk, and reads main, kind, jar, jars and classes.
 
-sources=("$here/pom.xml" "$here/codecs/pom.xml" "$here/codecs/src" "$here"/engine/{,*/}{pom.xml,src/main})
+sources=("$here/pom.xml" "$here/codecs/pom.xml" "$here/codecs/src" "$here"/engine/{,*/}pom.xml)
+for directory in "$here"/engine/{,*/}src/main; do
+    [ "$directory" = "$here/engine/simulator/src/main" ] || sources+=("$directory")
+done
 skip=-Dmaven.test.skip=true
 target="$here/engine/target"
 copies="$here/.ukehi"
@@ -26,7 +29,7 @@ choose_simulator()
     main=io.ukehi.sim.Simulate
     kind=-tests
     skip=-DskipTests
-    sources+=("$here"/engine/{core,transport}/src/test)
+    sources+=("$here/engine/simulator/src/main" "$here"/engine/{core,transport}/src/test)
 }
 
 # Sets jar to the newest jar of the engine, or to nothing, and wanted to the one with the program.
