@@ -191,7 +191,6 @@ class MachineSamplesTest
         final byte[] reply = Sample.of("test-your-machine.md", "tester.restart()", directory)
             .inMethod("byte[] run()", "return reply;").call("Fragment", "run");
 
-        // The sample's command has only zeros, and 0 is no operation of the ledger.
-        assertEquals(Ledger.BAD_MESSAGE, new UnsafeBuffer(reply).getLong(0, Ledger.ORDER));
+        assertEquals(1, new UnsafeBuffer(reply).getLong(0, Ledger.ORDER), "the number of the first account");
     }
 }

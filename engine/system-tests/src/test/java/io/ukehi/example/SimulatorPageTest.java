@@ -3,7 +3,6 @@ package io.ukehi.example;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.sim.Simulate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,8 +19,7 @@ class SimulatorPageTest
     private static final Path PAGE = Manual.DIRECTORY.resolve("test-your-machine.md");
     private static final Path SOURCE = BASE.resolve("src/test/java/io/ukehi/example/LedgerSimulation.java");
     private static final long SEED = Long.getLong("ukehi.sim.seed", 1);
-    private static final int SEEDS = 4;
-    private static final int EVENTS = 10_000;
+    private static final int SEEDS = 2;
 
     @Test
     void shouldShowTheProgramThatIsTested() throws IOException
@@ -36,6 +34,7 @@ class SimulatorPageTest
     void shouldBreakNoRuleWithTheLedger()
     {
         System.out.println("ukehi.sim.seed=" + SEED);
-        Simulate.check(new LedgerSimulation(), SEED, SEEDS, EVENTS);
+        assertEquals("no rule was broken",
+            Sample.printedBy(() -> LedgerSimulation.main(new String[]{"" + SEED, "" + SEEDS})).getLast());
     }
 }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.Await;
 import io.ukehi.LocalMembers;
+import io.ukehi.internal.archive.Archive;
 import io.ukehi.internal.cli.common.Output;
 import io.ukehi.internal.inspect.WalReader;
 import io.ukehi.internal.raft.Configuration;
@@ -28,6 +29,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -250,7 +252,7 @@ class ArchiveCommandsTest
 
     @Tag("long")
     @Test
-    void shouldRestoreAMemberAfterTheOthersHaveStarted()
+    void shouldRestoreAMemberAfterTheOthersHaveStarted() throws IOException
     {
         launch("data", 1, context -> context);
         put(0, "a", "good");
@@ -261,6 +263,12 @@ class ArchiveCommandsTest
         put(0, "a", "new");
         final long term = groups.group(0).term();
         close();
+        // A late restore must not count the terms of its own cluster, or it would wait for the clock to pass them.
+        final List<JSONObject> tree = histories();
+        final Path original = Path.of(tree.getFirst().getString("history"));
+        final long own = HexFormat.fromHexDigitsToLong(identityOf(tree.getLast()));
+        assertEquals(term, Archive.newestTermBeside(original, identity -> false));
+        assertTrue(Archive.newestTermBeside(original, identity -> identity == own) < Terms.FIRST_TIMED);
 
         assertEquals(0, restore("late", "--to", "" + first.getLong("index"),
             "--identity", first.getString("clusterIdentity")), () -> printed);
