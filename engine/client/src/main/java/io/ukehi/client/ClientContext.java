@@ -106,7 +106,7 @@ public final class ClientContext
     /**
      * Restricts the client to one cluster. The value is the cluster's identity, the 16 hexadecimal digits that
      * {@code ukehi status} prints, or the identities of all groups, separated by commas. The client then ignores
-     * members of other clusters, waits for no silent member, and does not follow a restored cluster. If it is not set,
+     * members of other clusters, skips unreachable members, and does not follow a restored cluster. If it is not set,
      * the client takes the cluster to which its endpoints lead.
      */
     public ClientContext clusterIdentity(final String value)
@@ -326,7 +326,7 @@ public final class ClientContext
     static final Setting<Long> KEEPALIVE_INTERVAL = ALL.time(
         KEEPALIVE_INTERVAL_PROP_NAME, KEEPALIVE_INTERVAL_DEFAULT_NS, 1);
 
-    /** How long the leader may be silent before the client sends it a keep-alive message. */
+    /** How long the client waits for any message of the leader before it sends a keep-alive message. */
     public ClientContext keepAliveIntervalNs(final long value)
     {
         return set(KEEPALIVE_INTERVAL, value);

@@ -31,7 +31,7 @@ final class RequestKeyOption
         names = "--request-key",
         paramLabel = "TEXT",
         converter = Converter.class,
-        description = "Makes the write happen once: a repetition with the same request key changes nothing, and " +
+        description = "Makes the write happen once: a retry with the same idempotency key changes nothing, and " +
             "prints the first result. See also \"ukehi settle\".")
     private RequestKey key;
 

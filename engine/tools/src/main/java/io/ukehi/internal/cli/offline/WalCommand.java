@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "wal",
     description = {
-        "Inspects the log of a data directory, checks it, converts it, or salvages what is intact.",
+        "Inspects the log of a data directory, checks it for corruption, converts it, or salvages what is intact.",
         "No subcommand changes the data directory. inspect, verify and dump may run while a node uses it; if " +
             "the node removes a segment meanwhile, run the command again."},
     subcommands = {
