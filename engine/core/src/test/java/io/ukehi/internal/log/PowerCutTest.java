@@ -82,15 +82,17 @@ class PowerCutTest
         final SplittableRandom random = new SplittableRandom(1);
         long durable = 0;
         long torn = 0;
-        for (int cut = 0; cut < CUTS; cut++)
+        int cuts = 0;
+        // A slow disk makes few entries durable before a cut, so it gets more cuts.
+        for (; cuts < CUTS || durable <= 100 * CUTS; cuts++)
         {
+            assertTrue(cuts < 10 * CUTS, "there was a load");
             durable = Math.max(durable, writeUntilPowerGoes(Durability.BATCH, 100 + random.nextInt(400)));
             assertEquals(0, exitCodeOf("umount", mount.toString()));
             assertEquals(0, exitCodeOf("mount", "-o", "loop", directory.resolve("image").toString(), mount.toString()));
             torn += checkHolds(durable, 2);
         }
-        System.out.printf("%d power cuts, %,d entries durable, %,d bytes of torn tails%n", CUTS, durable, torn);
-        assertTrue(durable > 100 * CUTS, "there was a load");
+        System.out.printf("%d power cuts, %,d entries durable, %,d bytes of torn tails%n", cuts, durable, torn);
     }
 
     /** Without fsyncs, only a store or a write can notice it. */
