@@ -181,6 +181,12 @@ final class SegmentSupply implements AutoCloseable
         return !toDelete.isEmpty();
     }
 
+    /** About how many bytes wait for their deletion. */
+    long deletingLength()
+    {
+        return (long)toDelete.size() * config.segmentLength;
+    }
+
     /** Deletes all segments that were given up. The flusher rests. */
     void deleteAll()
     {

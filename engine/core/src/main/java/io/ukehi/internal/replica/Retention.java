@@ -20,8 +20,9 @@ import io.ukehi.raft.Role;
  *   <li>A member keeps the log that its archive lacks, up to a limit.</li>
  * </ul>
  * On a tight disk that log and the older snapshots go first, but an archive that works gets a moment to take the log.
- * If that is not enough, the member is <b>short of space</b>. It then keeps only what answering members need, and on a
- * full disk not even that. What a user has set stays in any case. Duty-cycle thread.
+ * If that is not enough, the member is <b>short of space</b>. It then keeps only what answering members need. It gives
+ * up even that when the log is full, or about to reach the {@link SnapshotReserve}. What a user has set stays in any
+ * case. Duty-cycle thread.
  */
 final class Retention
 {
@@ -34,6 +35,8 @@ final class Retention
     private static final int RESERVE_SEGMENTS = 8;
     private static final int SHORT_SNAPSHOT_SEGMENTS = 4;
     private static final int BACKLOG_SEGMENTS = 2;
+    /** The log may take this many segments before a look sees that the free length has fallen. */
+    private static final int UNSEEN_SEGMENTS = 3;
     /** A look gets what the helper has measured after the one before, or a little later. */
     private static final int STALE_LOOKS = 3;
 
@@ -45,6 +48,8 @@ final class Retention
     private long lookedNs;
     /** The log gives up a limited number of segments at a time, so it may not have reached this index yet. */
     private long keptFrom;
+    /** The first entry that stays on a full disk. */
+    private long essentialFrom;
     private boolean isTight;
     /** Looks until the free length includes what was last given up. */
     private int staleLooks;
@@ -60,6 +65,8 @@ final class Retention
     private long lastOwnLength;
     /** The bytes of the disk that this group's limits count on. */
     long plannedSpace;
+    /** As {@link SnapshotReserve#wantedLength}. */
+    long reservedLength;
     /** Free bytes of the disk at the last look. */
     long freeLength = Long.MAX_VALUE;
     /** Null if the member has no archive. */
@@ -110,6 +117,12 @@ final class Retention
     long unsharedLength()
     {
         return regainableLength() + Math.max(0, plannedSpace - greatestSpace);
+    }
+
+    /** The bytes of log that only others need. They count until the flusher has deleted their files. */
+    long dispensableLength()
+    {
+        return log.lengthBefore(store.isNewestDamaged() ? 0 : essentialFrom);
     }
 
     /** A member with a full disk is out of service. The limits of the others need not follow it down. */
@@ -170,7 +183,7 @@ final class Retention
         final boolean isCalm = catchUp.isUpToDate();
         final double room =
             (double)freeLength + (isCalm ? writtenLength : 0) - RESERVE_SEGMENTS * policy.segmentLength();
-        isTight = policy.isAdaptive() && (log.isFull() || room < 1.5 * stateLength);
+        isTight = policy.isAdaptive() && (log.isFull() || room < 1.5 * stateLength || isNearReserve());
         // A received snapshot is in the store before it has replaced the state.
         final boolean mayRemove =
             null != store.newest() && store.newest().index() <= appliedIndex && !store.isNewestDamaged();
@@ -203,10 +216,10 @@ final class Retention
     /** A snapshot of this member's state has become durable. */
     void onTaken(final Raft raft)
     {
+        staleLooks = STALE_LOOKS;
         keptFrom = keepFrom(raft);
         purge();
         removeOlder(raft);
-        staleLooks = STALE_LOOKS;
     }
 
     private void purge()
@@ -239,13 +252,21 @@ final class Retention
         final long tail = Math.max(policy.segmentLength(), newest.contentLength() / TAIL_DIVISOR);
         final long lag = Math.max(MIN_LAG_SEGMENTS * policy.segmentLength(), newest.contentLength());
         final long tailFrom = Math.min(below(policy.tailEntries(), isShortOfSpace ? 0 : tail), fallbackFrom(raft));
-        if (log.isFull() && SnapshotPolicy.BY_BYTES == policy.lagEntries())
+        final boolean isLagSet = SnapshotPolicy.BY_BYTES != policy.lagEntries();
+        essentialFrom = isLagSet ? 0 : tailFrom;
+        if (!isLagSet && (log.isFull() || isNearReserve()))
         {
             return tailFrom;
         }
         final long closerFrom = isRunningOut ? Long.MAX_VALUE : raft.snapshots().neededAfterSnapshotsFrom();
         return Math.min(Math.min(tailFrom, closerFrom), raft.snapshots().neededFrom(
             below(policy.lagEntries(), isShortOfSpace ? 0 : lag), below(policy.lagEntries(), 2 * lag)));
+    }
+
+    private boolean isNearReserve()
+    {
+        return 0 == staleLooks && reservedLength > 0 &&
+            freeLength < reservedLength + UNSEEN_SEGMENTS * policy.segmentLength() - log.spareLength();
     }
 
     /** The first entry that a start needs if the newest snapshot is damaged and no peer can replace it. */

@@ -8,6 +8,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * Keeps the log from taking the room of the next snapshot. Only a snapshot frees log, so a disk without room for one
  * would stay full for good. The log therefore counts as full a little earlier, which also makes the snapshot due.
  * <p>
+ * Until a snapshot begins, log that only others need counts as free, because {@link Retention} can give it up.
+ * Otherwise a leader that still sends its previous snapshot would refuse commands as soon as the new one is durable.
+ * <p>
  * If another program has taken that room, the log may still grow to a quarter of the snapshot's length. The limits
  * leave that much to spare, so the snapshot fits again when the program gives the room back. Duty-cycle thread;
  * allocates nothing.
@@ -23,6 +26,10 @@ final class SnapshotReserve
     long regainableLength;
     /** As {@link Retention#unsharedLength()}. */
     long unsharedLength;
+    /** As {@link Retention#dispensableLength()}. */
+    long dispensableLength;
+    /** The bytes that should be free once the dispensable log is gone; 0 if nothing is reserved. */
+    long wantedLength;
 
     private final RaftLog log;
     private final SnapshotLength length;
@@ -61,6 +68,7 @@ final class SnapshotReserve
     void release()
     {
         share(0);
+        wantedLength = 0;
         log.reserve(0, 0, false);
     }
 
@@ -86,7 +94,7 @@ final class SnapshotReserve
         final long ample = expected + expected / 8 + growth;
         final boolean mayTakeRoomOfKeys = wasFull && haveKeysExpired &&
             !isJustEnough(regainableLength, ample) && !isJustEnough(unsharedLength, ample);
-        reserve(wasFull ? least : least / 2, mayTakeRoomOfKeys ? least : ample, freeLength);
+        reserve(wasFull ? least : least / 2, mayTakeRoomOfKeys ? least : ample, freeLength, dispensableLength);
     }
 
     /**
@@ -107,13 +115,15 @@ final class SnapshotReserve
         // This snapshot frees only that log and the one before. The next one must fit too.
         final long freed = Math.max(0, logLength - segmentLength);
         final long forNext = Math.max(0, length.growth() + GROWTH_SEGMENTS * segmentLength - freed);
-        reserve(Math.max(0, frozenLength - frozenKeysLength - writtenLength) / 2, left + forNext, freeLength);
+        reserve(Math.max(0, frozenLength - frozenKeysLength - writtenLength) / 2, left + forNext, freeLength, 0);
     }
 
-    private void reserve(final long least, final long expected, final long freeLength)
+    private void reserve(final long least, final long expected, final long freeLength, final long dispensable)
     {
-        final long own = expected + overhead;
+        final long covered = Math.min(expected, dispensable);
+        final long own = expected - covered + overhead;
         final long most = own + share(freeLength < least ? 0 : own);
+        wantedLength = most + covered;
         final boolean isLogShort = log.diskLength() < length.expected() / 4;
         log.reserve(isLogShort ? Math.max(1, least) : 1, most, freeLength < most);
     }

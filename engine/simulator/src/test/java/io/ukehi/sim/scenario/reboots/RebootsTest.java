@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -27,10 +28,34 @@ class RebootsTest
         assertTrue(isReached[0], "the log no longer runs ahead on a small disk with this seed: find another");
     }
 
+    /** The leader's next snapshot becomes durable while it keeps the previous one, and its log, for a new member. */
+    @Tag("long")
+    @Test
+    void shouldGiveUpTheLogOfOthersBeforeItRefusesACommand()
+    {
+        final Reboots world = new Reboots(174432809629320L);
+        final boolean[] isReached = {false};
+        world.observer = () -> isReached[0] |= world.members.stream().anyMatch(RebootsTest::leadsWithinReserve);
+
+        world.run();
+
+        assertTrue(isReached[0], "the leader no longer reaches the reserve with this seed: find another");
+    }
+
+    private static boolean leadsWithinReserve(final RebootMember member)
+    {
+        return member.isLeader() &&
+            (Long)ofRetention(member, "freeLength") < (Long)ofRetention(member, "reservedLength");
+    }
+
+    private static Object ofRetention(final RebootMember member, final String name)
+    {
+        return field(field(field(member.replica, "snapshots"), "retention"), name);
+    }
+
     /** Whether a member is short of space, and has segments of committed entries to apply. */
     private static boolean isApplyingFirst(final RebootMember member)
     {
-        return null != member.replica &&
-            (Boolean)field(field(field(member.replica, "snapshots"), "retention"), "isApplyingFirst");
+        return null != member.replica && (Boolean)ofRetention(member, "isApplyingFirst");
     }
 }
