@@ -50,6 +50,8 @@ public final class MemberRoom implements LimitUse
     /** The capacity for keys is the lower of these two. */
     private long keysByPlan;
     private long keysBySpace = Long.MAX_VALUE;
+    /** The highest {@link #keysBySpace} that a measurement has given, or the limit at the start if that is higher. */
+    private long mostKeysBySpace;
     /** By the plan, or by the space that was seen, which is more for the largest of several groups. */
     private long longestSnapshot;
     private long lookedNs;
@@ -76,6 +78,7 @@ public final class MemberRoom implements LimitUse
     {
         plan = ofMachine;
         keysByPlan = plan.planned.keys();
+        mostKeysBySpace = raft.configuration().keys().limit();
         longestSnapshot = plan.snapshotLength;
         snapshots.reserve.ofAllGroups = plan.reserved;
         snapshots.retention.plannedSpace = plan.diskLength;
@@ -91,11 +94,12 @@ public final class MemberRoom implements LimitUse
             look(wasKnown);
             lookedNs = nowNs;
         }
-        if (Long.MAX_VALUE != keysBySpace && catchUp.entries() > 0 && snapshots.retention.freeLength < segmentLength)
+        if (keysBySpace < mostKeysBySpace && catchUp.entries() > 0 && snapshots.retention.freeLength < segmentLength)
         {
-            // The others go on without this member, so its full disk must not make them refuse keys.
-            keysBySpace = Long.MAX_VALUE;
-            SharedLimit.KEYS.setCapacity(config, keysByPlan);
+            // The others go on without this member, so its full disk must not make them refuse keys. But with more
+            // keys than its disk has ever had room for, it could not catch up again.
+            keysBySpace = mostKeysBySpace;
+            SharedLimit.KEYS.setCapacity(config, Math.min(keysByPlan, keysBySpace));
         }
         wasKnown = isKnown;
     }
@@ -106,7 +110,8 @@ public final class MemberRoom implements LimitUse
         {
             final long space = snapshots.retention.pollSpace(plan.groups);
             longestSnapshot = Math.max(longestSnapshot, Room.snapshotLengthFor(space, segmentLength));
-            followSpace(isPeriodOver ? space : 0);
+            // A learner cannot wait for a whole period, because the leader promotes it by its first capacities.
+            followSpace(isPeriodOver || !raft.configuration().isVoter(config.nodeId) ? space : 0);
         }
         final Configuration agreed = raft.configuration();
         for (int i = 0; i < SharedLimit.ALL.size(); i++)
@@ -149,6 +154,7 @@ public final class MemberRoom implements LimitUse
                 keysBySpace = Math.clamp(2 * needed(SharedLimit.KEYS), fitting / 4 * 3, fitting / 8 * 7);
             }
             keysBySpace = fitting / 8 * 7 >= keysByPlan ? Long.MAX_VALUE : keysBySpace;
+            mostKeysBySpace = Math.max(mostKeysBySpace, keysBySpace);
         }
     }
 

@@ -126,16 +126,17 @@ final class Retention
     }
 
     /** A member with a full disk is out of service. The limits of the others need not follow it down. */
-    private void noteSpace()
+    private void noteSpace(final boolean isFreeLengthNew)
     {
         final long ownLength = log.diskLength() + store.diskLength();
-        if (Long.MAX_VALUE != freeLength && 0 == staleLooks && freeLength >= policy.segmentLength() &&
-            ownLength + freeLength > bestOwnLength + bestFreeLength)
+        // Even a new free length is one look old, so it still includes the bytes that were written since then.
+        final long ownLengthThen = Math.min(ownLength, lastOwnLength);
+        if (isFreeLengthNew && Long.MAX_VALUE != freeLength && 0 == staleLooks &&
+            freeLength >= policy.segmentLength() && ownLengthThen + freeLength > bestOwnLength + bestFreeLength)
         {
-            bestOwnLength = ownLength;
+            bestOwnLength = ownLengthThen;
             bestFreeLength = freeLength;
-            // The free length is one look old, so it still includes the bytes that were written since then.
-            greatestSpace = Math.max(greatestSpace, Math.min(ownLength, lastOwnLength) + freeLength);
+            greatestSpace = Math.max(greatestSpace, ownLengthThen + freeLength);
         }
         lastOwnLength = ownLength;
     }
@@ -178,6 +179,7 @@ final class Retention
     {
         hasLooked = true;
         lookedNs = nowNs;
+        final boolean isFreeLengthNew = store.isFreeLengthNew();
         freeLength = store.freeLength();
         // A member that catches up fills its disk too fast to count on more than is free.
         final boolean isCalm = catchUp.isUpToDate();
@@ -194,7 +196,7 @@ final class Retention
 
         final boolean isFreeing = store.isRemoving() || STALE_LOOKS == staleLooks && log.isPurging();
         staleLooks = isFreeing ? STALE_LOOKS : Math.max(0, staleLooks - 1);
-        noteSpace();
+        noteSpace(isFreeLengthNew);
         isShortOfSpace = isTight && (isShortOfSpace || log.isFull() || !isCalm || 0 == staleLooks);
         isRunningOut = isShortOfSpace && (log.isFull() || room < 1.25 * stateLength);
         if (mayRemove)

@@ -103,7 +103,7 @@ final class SnapshotReserve
      */
     private boolean isJustEnough(final long room, final long ample)
     {
-        return room >= length.expected() && room - segmentLength < ample + overhead;
+        return room >= length.expected() + overhead && room - segmentLength < ample + overhead;
     }
 
     /** @param logLength between the last snapshot and this one. */

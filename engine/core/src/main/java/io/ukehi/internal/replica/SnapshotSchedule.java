@@ -58,6 +58,8 @@ final class SnapshotSchedule
     boolean isOwed;
     /** Whether a snapshot is due without further log, although nobody waits for it. It needs room and its turn. */
     boolean isOutdated;
+    /** Whether a new snapshot would be much shorter than the newest, and this member or a peer needs that room. */
+    boolean isOversized;
     boolean isCountingEntries = true;
     boolean isAtOwnTime;
     boolean isShortOfSpace;
@@ -174,7 +176,7 @@ final class SnapshotSchedule
         final boolean isDue = isShortOfSpace && freeLength - Math.max(0, stateSize) > failedSurplus &&
             (isRepeated || appliedBytes - lastBytes >= wanted);
         // A member that has waited for room catches up quickly, and its log could take all of it.
-        return isDue || hasNewRoom();
+        return isDue || hasNewRoom() || isOversized && !hasFailed;
     }
 
     private boolean isLongEnough(

@@ -285,6 +285,12 @@ public final class SnapshotStore
         return worker.freeLength();
     }
 
+    /** Whether the helper has looked since the last call of {@link #freeLength()}. A slow write delays that. */
+    public boolean isFreeLengthNew()
+    {
+        return !worker.isSpaceAsked();
+    }
+
     /** Bytes of all snapshots, also of one that is being written. */
     public long diskLength()
     {

@@ -38,6 +38,12 @@ public final class SnapshotWorker implements Agent
         return freeLength;
     }
 
+    /** Whether the helper has not come to the measurement that {@link #freeLength()} has asked for. */
+    boolean isSpaceAsked()
+    {
+        return isSpaceAsked;
+    }
+
     /** Duty-cycle thread. Adds a job; returns false if the queue is full. */
     boolean submit(final SnapshotJob job)
     {
