@@ -173,10 +173,10 @@ final class SnapshotSchedule
         // The entries before a failed attempt are still in the log. Further ones may never come, or take the new room.
         final boolean isRepeated = (isUnfinished || hasShrunk) && !hasFailed;
         // An attempt that cannot fit would take the last free byte from the log, and from other programs.
-        final boolean isDue = isShortOfSpace && freeLength - Math.max(0, stateSize) > failedSurplus &&
-            (isRepeated || appliedBytes - lastBytes >= wanted);
+        final boolean isDue = freeLength - Math.max(0, stateSize) > failedSurplus &&
+            (isShortOfSpace && (isRepeated || appliedBytes - lastBytes >= wanted) || isOversized && !hasFailed);
         // A member that has waited for room catches up quickly, and its log could take all of it.
-        return isDue || hasNewRoom() || isOversized && !hasFailed;
+        return isDue || hasNewRoom();
     }
 
     private boolean isLongEnough(

@@ -82,8 +82,8 @@ public final class SnapshotWorker implements Agent
     {
         if (isSpaceAsked)
         {
-            isSpaceAsked = false;
             freeLength = storage.freeLength();
+            isSpaceAsked = false;
         }
         handedOver.drainTo(jobs, CAPACITY);
         int workCount = 0;
