@@ -100,7 +100,7 @@ class SnapshotProcessTest
             final long last = bench.status(bench.leaderId()).commitIndex();
             SnapshotWorkbench.await(60, "all applied", () -> bench.status(id).appliedIndex() >= last);
             // The client retries its request if the member answers late, so a second snapshot may follow the first.
-            SnapshotWorkbench.await(120, "no snapshot under way", () -> bench.status(id).snapshots().takenBytes() < 0);
+            SnapshotWorkbench.await(120, "the snapshot's end", () -> bench.status(id).snapshots().takenBytes() < 0);
             final long snapshotIndex = bench.status(id).snapshots().index();
             assertTrue(snapshotIndex < last, "log follows the snapshot");
             bench.cluster.kill(id);
