@@ -6,14 +6,22 @@ import io.ukehi.client.AsyncClient;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.cli.common.ClusterOptions;
+import io.ukehi.internal.http.StatusRequest;
 import io.ukehi.internal.security.Credentials;
 import io.ukehi.internal.statemachine.Keys;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.NodeCounters;
 import io.ukehi.node.UkehiNode;
 import io.ukehi.once.RequestKey;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.FutureTask;
+import org.json.JSONObject;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 @Timeout(60)
 class HttpStatusTest
@@ -92,6 +101,39 @@ class HttpStatusTest
                 .contains(",\"certificateEnd\":\"" + end + "\",\"isCertificateRefused\":false,"));
             assertNull(node.failure());
         }
+    }
+
+    @Test
+    void shouldShowASmallMemberWhoseFirstAnswerOverHttpWasMissed() throws Exception
+    {
+        final int httpPort = new LocalMembers(1).clientPort(1);
+        try (UkehiNode node = LocalMembers.lead(context().httpEndpoint("localhost:" + httpPort));
+            ServerSocket server = new ServerSocket(local.clientPort(1), 1, InetAddress.getLoopbackAddress()))
+        {
+            final String status = StatusRequest.send("localhost", httpPort, StatusRequest.PATH, TIMEOUT.toNanos());
+            final String body = new JSONObject(status).put("tooSmall", "lacks memory").toString();
+            final FutureTask<Void> serving = new FutureTask<>(() -> answerSecondRequest(server, body));
+            Thread.ofPlatform().daemon().start(serving);
+
+            final String said = Tool.run(1, "status", "-e", client.endpoints());
+
+            assertTrue(said.contains("is too small: it lacks memory"), said);
+            serving.get();
+            assertNull(node.failure());
+        }
+    }
+
+    private static Void answerSecondRequest(final ServerSocket server, final String body) throws IOException
+    {
+        server.accept().close();
+        try (Socket socket = server.accept())
+        {
+            socket.getOutputStream().write(("HTTP/1.0 200 OK\r\n\r\n" + body).getBytes(StandardCharsets.UTF_8));
+            socket.shutdownOutput();
+            socket.getInputStream().readAllBytes();
+        }
+
+        return null;
     }
 
     @Test

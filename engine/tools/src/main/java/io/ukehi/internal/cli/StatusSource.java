@@ -136,8 +136,7 @@ final class StatusSource implements AutoCloseable
         final ClusterIdentities allowed = HttpStatus.allowedClusters(context);
         final List<HttpStatus.Answer> asked =
             null == firstAnswers || context.groups() > 1 ? ask(context) : firstAnswers;
-        final List<HttpStatus.Answer> answers =
-            asked.stream().filter(answer -> null != answer && context.groupId() == answer.groupId()).toList();
+        final List<HttpStatus.Answer> answers = ofGroup(context, asked);
         final ClusterStatus status =
             new ClusterStatus(answers.stream().map(HttpStatus.Answer::status).toList(), List.of());
         if (answers.size() == asked.size())
@@ -160,7 +159,18 @@ final class StatusSource implements AutoCloseable
         }
         final Duration timeout = isSilent ? Duration.ZERO : Duration.ofNanos(timeoutNs);
         final ClusterStatus ofClient = client(index).clusterStatus(timeout);
-        return new Group(context.groupId(), ofClient, answers, allowed, outsiders(index, ofClient));
+        // Some warnings come only over HTTP, and a JVM that has just started may have missed a live member's answer.
+        final List<HttpStatus.Answer> retried =
+            null != firstAnswers && ofClient.members().size() > answers.size() ? ask(context) : asked;
+        final List<HttpStatus.Answer> merged = IntStream.range(0, asked.size())
+            .mapToObj(i -> null == retried.get(i) ? asked.get(i) : retried.get(i)).toList();
+
+        return new Group(context.groupId(), ofClient, ofGroup(context, merged), allowed, outsiders(index, ofClient));
+    }
+
+    private static List<HttpStatus.Answer> ofGroup(final ClientContext context, final List<HttpStatus.Answer> asked)
+    {
+        return asked.stream().filter(answer -> null != answer && context.groupId() == answer.groupId()).toList();
     }
 
     private UkehiClient client(final int index)
