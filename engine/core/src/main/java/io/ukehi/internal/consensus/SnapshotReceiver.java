@@ -23,12 +23,21 @@ final class SnapshotReceiver
 {
     private static final int STATUS_INTERVAL_CHUNKS = 8;
 
+    /**
+     * The first offers of a snapshot that is long for this disk are declined, so that the leader can write a shorter
+     * one. Once installed, the long one cannot be deleted to make room for the entries that shrink the state.
+     */
+    private static final int DECLINED_OFFERS = 4;
+
     private final RaftState state;
     private final LongConsumer onInstalled;
     private int leaderId;
     private long leaderTerm;
     private long attempt;
     private SnapshotSink.Offer offered;
+
+    /** How often the member has asked this leader for a shorter snapshot since it last caught up. */
+    private long declines;
     private boolean isStatusDue;
     /** Whether an offered snapshot has to wait for other work here. */
     private boolean isInTheWay;
@@ -61,6 +70,8 @@ final class SnapshotReceiver
             // The network has repeated the message.
             return;
         }
+        final boolean isStillBehind = null != offered && offered.index() > state.commitIndex();
+        declines = isStillBehind && leaderTerm == state.term() ? declines : 0;
         leaderId = message.peerId;
         leaderTerm = state.term();
         attempt = message.attempt;
@@ -170,7 +181,7 @@ final class SnapshotReceiver
         }
         if (!isCurrent() && !begin())
         {
-            return isStatusDue ? tell(SnapshotStatus.BUSY, 0, 0, false) : 0;
+            return isStatusDue ? decline() : 0;
         }
         if (SnapshotSink.State.OPENING == sink.state())
         {
@@ -199,7 +210,7 @@ final class SnapshotReceiver
      */
     private boolean begin()
     {
-        if (!isStatusDue && !isInTheWay)
+        if (!isStatusDue && !isInTheWay || declines < DECLINED_OFFERS && state.snapshotSink.isLong(offered))
         {
             return false;
         }
@@ -207,6 +218,15 @@ final class SnapshotReceiver
         isStatusDue |= isBegun;
         isInTheWay = !isBegun;
         return isBegun;
+    }
+
+    private int decline()
+    {
+        final boolean isLong = state.snapshotSink.isLong(offered);
+        final int told = tell(SnapshotStatus.BUSY, isLong ? SnapshotStatus.SHORTER_WANTED : 0, 0, false);
+        declines += isLong ? told : 0;
+
+        return told;
     }
 
     private int tell(final SnapshotStatus status, final int chunk, final int limit, final boolean isEnd)

@@ -4,6 +4,7 @@ import io.ukehi.internal.assertion.CoverageMark;
 import io.ukehi.internal.bounded.RateLimit;
 import io.ukehi.internal.raft.Message;
 import io.ukehi.internal.raft.SnapshotSource;
+import io.ukehi.internal.raft.SnapshotStatus;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
@@ -36,6 +37,7 @@ final class SnapshotSender
     private long attempt;
     private boolean isAccepted;
     private int offersInVain;
+    private boolean isShorterWanted;
     private int nextChunk;
     /** Chunks before this one have reached the peer. */
     int wantedChunk;
@@ -60,6 +62,7 @@ final class SnapshotSender
             stream.close();
             stream = null;
         }
+        isShorterWanted = false;
         isAccepted = false;
     }
 
@@ -95,7 +98,7 @@ final class SnapshotSender
         }
         if (!isAccepted)
         {
-            return offer();
+            return isShorterWanted ? offerShorter() : offer();
         }
         if (state.nowNs() - progressNs > stallNs())
         {
@@ -125,6 +128,19 @@ final class SnapshotSender
         offeredNs = state.nowNs() - stallNs();
         rate.begin(state.nowNs());
         return true;
+    }
+
+    /** The offers pause for a shorter snapshot, because the peer would accept the long one in the end. */
+    private int offerShorter()
+    {
+        final SnapshotSource.Shorter shorter = stream.askForShorter();
+        if (SnapshotSource.Shorter.DURABLE == shorter)
+        {
+            stop();
+            return 1;
+        }
+
+        return SnapshotSource.Shorter.NONE == shorter ? offer() : 0;
     }
 
     private int offer()
@@ -191,7 +207,12 @@ final class SnapshotSender
                 onWanted(status.chunk, status.chunkLimit);
                 nextChunk = Math.max(status.chunk, wantedChunk);
             }
-            case BUSY -> isAccepted = false;
+            case BUSY ->
+            {
+                isAccepted = false;
+                // A peer of 0.6.0 without room gives no reason, but keeps declining.
+                isShorterWanted = SnapshotStatus.SHORTER_WANTED == status.chunk || offersInVain > MAX_OFFERS / 2;
+            }
             case INSTALLED ->
             {
                 stop();
@@ -212,11 +233,13 @@ final class SnapshotSender
         {
             // A peer without room drops its chunks again and again. The newest snapshot keeps less log for it.
             stop();
+            isShorterWanted = true;
             return;
         }
         if (!isAccepted)
         {
             isAccepted = true;
+            isShorterWanted = false;
             nextChunk = wanted;
             wantedChunk = wanted;
             chunkLimit = limit;

@@ -13,5 +13,8 @@ public enum SnapshotStatus
     BUSY,
 
     /** The follower has everything that the snapshot contains. */
-    INSTALLED
+    INSTALLED;
+
+    /** The chunk that {@link #BUSY} names if the follower would prefer a shorter snapshot. Older leaders ignore it. */
+    public static final int SHORTER_WANTED = 1;
 }

@@ -56,6 +56,7 @@ public final class MemberRoom implements LimitUse
     private long longestSnapshot;
     private long lookedNs;
     private boolean wasKnown;
+    private boolean hasSeenSpace;
 
     MemberRoom(
         final RaftConfig config,
@@ -93,6 +94,12 @@ public final class MemberRoom implements LimitUse
         {
             look(wasKnown);
             lookedNs = nowNs;
+            hasSeenSpace = true;
+        }
+        else if (!hasSeenSpace && Long.MAX_VALUE != snapshots.retention.longestSnapshot())
+        {
+            hasSeenSpace = true;
+            capWhileLearning();
         }
         if (keysBySpace < mostKeysBySpace && catchUp.entries() > 0 && snapshots.retention.freeLength < segmentLength)
         {
@@ -102,6 +109,20 @@ public final class MemberRoom implements LimitUse
             SharedLimit.KEYS.setCapacity(config, Math.min(keysByPlan, keysBySpace));
         }
         wasKnown = isKnown;
+    }
+
+    /** A learner may pass its check before it counts as up to date, so its first capacity must not exceed its disk. */
+    private void capWhileLearning()
+    {
+        if (null != plan && !raft.configuration().isVoter(config.nodeId))
+        {
+            final long fitting = Math.max(segmentLength, snapshots.retention.longestSnapshot() / plan.groups);
+            if (fitting < keysByPlan)
+            {
+                SharedLimit.KEYS.setCapacity(config, fitting);
+                raft.reviewLimits(true);
+            }
+        }
     }
 
     private void look(final boolean isPeriodOver)
@@ -149,9 +170,11 @@ public final class MemberRoom implements LimitUse
         {
             final long length = Room.snapshotLengthFor(space, segmentLength);
             final long fitting = Math.max(Math.max(segmentLength, length / 8), leftFor(SharedLimit.KEYS, length));
-            if (fitting < Math.min(keysByPlan, keysBySpace) || fitting / 2 > keysBySpace)
+            final long wanted = 2 * needed(SharedLimit.KEYS);
+            if (fitting < Math.min(keysByPlan, keysBySpace) ||
+                keysBySpace < Math.clamp(wanted, fitting / 2, fitting / 4 * 3))
             {
-                keysBySpace = Math.clamp(2 * needed(SharedLimit.KEYS), fitting / 4 * 3, fitting / 8 * 7);
+                keysBySpace = Math.clamp(wanted, fitting / 4 * 3, fitting / 8 * 7);
             }
             keysBySpace = fitting / 8 * 7 >= keysByPlan ? Long.MAX_VALUE : keysBySpace;
             mostKeysBySpace = Math.max(mostKeysBySpace, keysBySpace);

@@ -119,6 +119,13 @@ final class Retention
         return regainableLength() + Math.max(0, plannedSpace - greatestSpace);
     }
 
+    /** The longest snapshot for the space that other files leave now; {@link Long#MAX_VALUE} if that is not known. */
+    long longestSnapshot()
+    {
+        return !policy.isAdaptive() || Long.MAX_VALUE == freeLength ? Long.MAX_VALUE :
+            Room.snapshotLengthFor(freeLength + log.diskLength() + store.diskLength(), policy.segmentLength());
+    }
+
     /** The bytes of log that only others need. They count until the flusher has deleted their files. */
     long dispensableLength()
     {

@@ -1,5 +1,6 @@
 package io.ukehi.internal.replica;
 
+import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.raft.SnapshotSink;
@@ -18,6 +19,9 @@ import org.agrona.MutableDirectBuffer;
  */
 final class SnapshotExchange implements SnapshotSource, SnapshotSink
 {
+    /** Election timeouts within which the next leader continues a transfer, if it ever does. */
+    private static final int STALL_TIMEOUTS = 20;
+
     private final SnapshotStore store;
     private final RaftLog log;
     private final ReplicaSnapshots snapshots;
@@ -27,8 +31,11 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
     private boolean isFinishing;
     private boolean isDurable;
     private boolean wasFull;
+    private boolean isShorterWanted;
     /** The end of the log when the transfer began. */
     private long begunIndex;
+    private int seenChunk = -1;
+    private long progressNs;
 
     SnapshotExchange(
         final SnapshotStore store, final RaftLog log, final ReplicaSnapshots snapshots, final Retention retention)
@@ -149,6 +156,19 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
         }
 
         @Override
+        public Shorter askForShorter()
+        {
+            if (!store.isNewestDamaged() &&
+                snapshots.isMuchShorter(store.newest().contentLength(), manifest.contentLength()))
+            {
+                return Shorter.DURABLE;
+            }
+            isShorterWanted = true;
+
+            return snapshots.isShortening() ? Shorter.BEING_WRITTEN : Shorter.NONE;
+        }
+
+        @Override
         public void close()
         {
             input.close();
@@ -215,6 +235,24 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
     }
 
     @Override
+    public boolean isLong(final Offer offer)
+    {
+        final SnapshotManifest manifest = ((ManifestOffer)offer).manifest;
+
+        // The log after a snapshot may double the state before it shrinks it.
+        return !store.has(manifest) && (wasFull || 2 * manifest.contentLength() > retention.longestSnapshot());
+    }
+
+    /** Whether a peer has asked for a shorter snapshot since the last call. */
+    boolean pollShorterWanted()
+    {
+        final boolean wasWanted = isShorterWanted;
+        isShorterWanted = false;
+
+        return wasWanted;
+    }
+
+    @Override
     public Offer current()
     {
         return current;
@@ -270,12 +308,19 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
     /**
      * Gives up a transfer that the committed log has passed, as it does if the next leader still has those
      * entries. Nobody would finish the transfer, and the store writes only one snapshot at a time. A tight disk
-     * would be full before that, so there the first new entry is enough.
+     * would be full before that, so there the first new entry is enough. A full log takes no entry before
+     * the member's own snapshot, so there it is enough that no chunk has come for a while.
      */
-    void onCommitted(final long index)
+    void onCycle(final Raft raft, final long nowNs)
     {
-        if (null != output && !isFinishing &&
-            (output.index() <= index || retention.isShortOfSpace() && log.lastIndex() > begunIndex))
+        if (null == output || output.nextChunk() != seenChunk)
+        {
+            seenChunk = null == output ? -1 : output.nextChunk();
+            progressNs = nowNs;
+        }
+        if (null != output && !isFinishing && (output.index() <= raft.commitIndex() ||
+            retention.isShortOfSpace() && log.lastIndex() > begunIndex ||
+            log.isFull() && nowNs - progressNs > STALL_TIMEOUTS * raft.longestTimeoutNs()))
         {
             output.discard();
         }

@@ -24,11 +24,13 @@ public final class SnapshotWorker implements Agent
     private final Storage storage;
     private volatile Throwable failure;
     private volatile boolean isSpaceAsked;
-    private volatile long freeLength = Long.MAX_VALUE;
+    private volatile long freeLength;
 
     SnapshotWorker(final Storage storage)
     {
         this.storage = storage;
+        // A learner may tell its capacities before the helper's first measurement.
+        freeLength = storage.freeLength();
     }
 
     /** Duty-cycle thread. Returns the last measurement of the disk's free bytes, and asks for another one. */

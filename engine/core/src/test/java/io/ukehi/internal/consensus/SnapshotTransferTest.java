@@ -34,6 +34,8 @@ class SnapshotTransferTest
         private Offered current;
         private State state = State.IDLE;
         private boolean isBusy;
+        private boolean isLong;
+        private Shorter shorter = Shorter.NONE;
         private int nextChunk;
         private int seekedTo = -1;
         private String done = "";
@@ -74,6 +76,12 @@ class SnapshotTransferTest
             current = (Offered)offer;
             state = State.RECEIVING;
             return true;
+        }
+
+        @Override
+        public boolean isLong(final Offer offer)
+        {
+            return isLong;
         }
 
         @Override
@@ -195,6 +203,12 @@ class SnapshotTransferTest
                 }
 
                 @Override
+                public Shorter askForShorter()
+                {
+                    return shorter;
+                }
+
+                @Override
                 public void close()
                 {
                     done = "closed";
@@ -269,6 +283,50 @@ class SnapshotTransferTest
         assertEquals(List.of("RECEIVING 0 of 1 to 2"), said());
         chunk(1, 0);
         assertEquals(1, disk.nextChunk);
+    }
+
+    @Test
+    void shouldAcceptALongSnapshotOnlyAfterTheLeaderHadItsChanceToShortenIt()
+    {
+        follow(1, 1);
+        disk.isLong = true;
+        for (int attempt = 1; attempt <= 4; attempt++)
+        {
+            offer(attempt, 10, 1);
+            solo.cycle();
+            assertEquals(List.of("BUSY 1 of " + attempt + " to 2"), said());
+        }
+
+        offer(5, 11, 1);
+        assertEquals(List.of("RECEIVING 0 of 5 to 2"), said(), "a newer snapshot does not restart the count");
+    }
+
+    @Test
+    void shouldPauseTheOffersOfADeclinedSnapshotWhileAShorterOneIsWritten()
+    {
+        leadAndRefuse();
+        disk.shorter = SnapshotSource.Shorter.BEING_WRITTEN;
+        int offers = 0;
+        for (int round = 1; round < 60; round++)
+        {
+            if (!said().isEmpty())
+            {
+                final int reason = ++offers < 4 ? 0 : SnapshotStatus.SHORTER_WANTED;
+                solo.raft.step(snapshotStatus(2, SnapshotStatus.BUSY, solo.raft.term(), offers, 8, reason, 0));
+            }
+            solo.pass(SoloRaft.HEARTBEAT_NS);
+            solo.accept(3, 0, round, 1, 0);
+        }
+        assertEquals(4, offers);
+
+        disk.shorter = SnapshotSource.Shorter.NONE;
+        solo.cycle();
+        assertEquals(List.of("offer 5 to 2"), said(), "the shorter snapshot has failed");
+        assertEquals("", disk.done);
+
+        disk.shorter = SnapshotSource.Shorter.DURABLE;
+        solo.cycle();
+        assertEquals("closed", disk.done);
     }
 
     @Test

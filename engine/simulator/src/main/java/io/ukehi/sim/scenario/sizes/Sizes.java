@@ -74,10 +74,29 @@ public final class Sizes extends SteppedCluster<SizedMember>
             }
             settle();
         }
-        await(() -> isLevel() && 0 == leader().replica.keys().count(), PATIENCE_STEPS, "all keys expire");
+        if (isKeyMemoryAmple)
+        {
+            replaceAfterBurst();
+        }
+        awaitExpiry();
         load = Load.KEYS;
         await(() -> members.stream().allMatch(member -> member.isReady() && member.replica.keys().count() > 0),
             PATIENCE_STEPS, "the cluster takes a new key");
+    }
+
+    private void awaitExpiry()
+    {
+        await(() -> isLevel() && 0 == leader().replica.keys().count(), PATIENCE_STEPS, "all keys expire");
+    }
+
+    /** The new member has room for the state, but perhaps not for the keys in the leader's snapshot and log. */
+    private void replaceAfterBurst()
+    {
+        members.forEach(SizedMember::enlarge);
+        settle();
+        work();
+        awaitExpiry();
+        replace();
     }
 
     private void work()

@@ -16,6 +16,10 @@ class SizesTest
         "10412, the others go on without a member whose disk is full",
         "70602472, the keys could outgrow such a member's disk",
         "70700059, a new member gets a snapshot of expired keys that takes most of its disk",
+        "70920030, the log after such a snapshot would fill the rest of the disk",
+        "70940584, a learner passes its check before it counts as up to date",
+        "70941639, other files give back less than half of the room for keys",
+        "70960163, a transfer that no leader continues blocks the snapshot that a full log needs",
         "70600062, a slow write delays the measurement of the free space",
         "70605208, a snapshot would fit only without its manifest"})
     void shouldBreakNoRuleWhenOnlyFreeSpaceLimitsTheKeys(final long seed, final String situation)
