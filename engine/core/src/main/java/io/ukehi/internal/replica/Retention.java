@@ -272,6 +272,13 @@ final class Retention
             below(policy.lagEntries(), isShortOfSpace ? 0 : lag), below(policy.lagEntries(), 2 * lag)));
     }
 
+    /** Whether a member that catches up may take entries while it writes a snapshot. It would lose ground otherwise. */
+    boolean hasRoomBesideReserve()
+    {
+        return reservedLength > 0 &&
+            freeLength - reservedLength > (UNSEEN_SEGMENTS + BACKLOG_SEGMENTS) * policy.segmentLength();
+    }
+
     private boolean isNearReserve()
     {
         return 0 == staleLooks && reservedLength > 0 &&

@@ -219,9 +219,15 @@ final class SnapshotSchedule
         final long stop = (index / policy.entries() + 1) * policy.entries();
         // A cycle applies a limited number of bytes, so the short steps need to begin only that much earlier.
         final long soonBytes = appliedBytes + 2L * CommandApplier.MAX_BATCH_LENGTH;
-        final boolean isNear = policy.isByBytes() && !isBeyondSteps(appliedBytes) &&
+        final boolean isNear = policy.isByBytes() && !isBeyondSteps(appliedBytes) && !isDiskFirst(appliedBytes) &&
             (isBehind ? hasWaited(MAX_INTERVALS, soonBytes) : hasIntervals(MAX_INTERVALS, soonBytes));
         return isNear ? Math.min(stop, (index / SHORT_STEP_ENTRIES + 1) * SHORT_STEP_ENTRIES) : stop;
+    }
+
+    /** Whether a member that catches up needs a snapshot for its disk before it can reach a common index. */
+    private boolean isDiskFirst(final long appliedBytes)
+    {
+        return isBehind && freeLength - 2 * stateLength < MAX_INTERVALS * intervalBytes() - (appliedBytes - lastBytes);
     }
 
     /** Short steps cost throughput. So any index will do for a member that has passed several, as a leader may. */

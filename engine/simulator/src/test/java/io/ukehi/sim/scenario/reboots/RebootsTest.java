@@ -28,6 +28,19 @@ class RebootsTest
         assertTrue(isReached[0], "the log no longer runs ahead on a small disk with this seed: find another");
     }
 
+    /** In these seeds a member without a digest takes several snapshots for its disk before it is up to date. */
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(longs = {70970374, 71000258})
+    void shouldGainOnTheLoadBetweenSnapshotsOnASmallDisk(final long seed)
+    {
+        final Reboots world = new Reboots(seed);
+
+        world.run();
+
+        assertTrue(world.settings.isDiskSmall() && !world.settings.hasDigest(), "find another seed");
+    }
+
     /** The leader's next snapshot becomes durable while it keeps the previous one, and its log, for a new member. */
     @Tag("long")
     @Test
