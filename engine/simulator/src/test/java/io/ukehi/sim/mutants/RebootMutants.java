@@ -35,8 +35,12 @@ final class RebootMutants
                 "raft.snapshots().isOtherVoterOccupied(false)"),
             of("members without a digest choose their own indexes", 108, "replica/ReplicaSnapshots",
                 " && checks.coverState()", ""),
-            of("the log of a member that catches up takes the room of its snapshot", 109, "replica/Replica",
-                "snapshots.needsRoom()", "false"),
+            // Declining entries and the reserve each protect that room, so this fault removes both.
+            new Mutant("reboots: the log of a member that catches up takes the room of its snapshot", 109,
+                "internal/replica/ReplicaSnapshots", List.of(
+                    new Mutant.Edit("return retention.isShortOfSpace() && !catchUp", "return false && !catchUp"),
+                    new Mutant.Edit("if (!wouldFreeLog(raft", "if (!catchUp.isUpToDate() || !wouldFreeLog(raft")))
+                .huntedBy("reboots"),
             of("a member notices only a full disk", 109, "replica/Retention",
                 "store.freeLength()", "Long.MAX_VALUE"));
     }
