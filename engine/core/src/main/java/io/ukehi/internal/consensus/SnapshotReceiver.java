@@ -17,7 +17,7 @@ import java.util.function.LongConsumer;
  * <p>
  * A received snapshot replaces the node's state. It also replaces the node's log, unless the log contains the
  * snapshot's last entry. An interrupted transfer continues after its last valid chunk, even after a restart. A running
- * member abandons the unfinished snapshot once its log has brought it past that snapshot.
+ * member abandons the unfinished snapshot once its log has brought it past that snapshot, or its disk needs the room.
  */
 final class SnapshotReceiver
 {

@@ -56,7 +56,7 @@ public final class MemberRoom implements LimitUse
     private long longestSnapshot;
     private long lookedNs;
     private boolean wasKnown;
-    private boolean hasSeenSpace;
+    private boolean hasLooked;
 
     MemberRoom(
         final RaftConfig config,
@@ -83,6 +83,7 @@ public final class MemberRoom implements LimitUse
         longestSnapshot = plan.snapshotLength;
         snapshots.reserve.ofAllGroups = plan.reserved;
         snapshots.retention.plannedSpace = plan.diskLength;
+        snapshots.retention.groups = plan.groups;
         SharedLimit.ALL.forEach(limit -> limit.setCapacity(config, plan.planned.of(limit)));
     }
 
@@ -94,12 +95,12 @@ public final class MemberRoom implements LimitUse
         {
             look(wasKnown);
             lookedNs = nowNs;
-            hasSeenSpace = true;
+            hasLooked = true;
         }
-        else if (!hasSeenSpace && Long.MAX_VALUE != snapshots.retention.longestSnapshot())
+        else if (!hasLooked && null != plan && !snapshots.isLoading() &&
+            !raft.configuration().isVoter(config.nodeId) && snapshots.retention.freeLength >= segmentLength)
         {
-            hasSeenSpace = true;
-            capWhileLearning();
+            followSpaceAsLearner();
         }
         if (keysBySpace < mostKeysBySpace && catchUp.entries() > 0 && snapshots.retention.freeLength < segmentLength)
         {
@@ -111,17 +112,15 @@ public final class MemberRoom implements LimitUse
         wasKnown = isKnown;
     }
 
-    /** A learner may pass its check before it counts as up to date, so its first capacity must not exceed its disk. */
-    private void capWhileLearning()
+    /** A learner may pass its check before it counts as up to date, so its capacity follows its disk from the start. */
+    private void followSpaceAsLearner()
     {
-        if (null != plan && !raft.configuration().isVoter(config.nodeId))
+        followSpace(snapshots.retention.bestSpace());
+        final long capacity = Math.min(keysByPlan, keysBySpace);
+        if (capacity != SharedLimit.KEYS.capacityOf(config))
         {
-            final long fitting = Math.max(segmentLength, snapshots.retention.longestSnapshot() / plan.groups);
-            if (fitting < keysByPlan)
-            {
-                SharedLimit.KEYS.setCapacity(config, fitting);
-                raft.reviewLimits(true);
-            }
+            SharedLimit.KEYS.setCapacity(config, capacity);
+            raft.reviewLimits(true);
         }
     }
 
@@ -129,7 +128,7 @@ public final class MemberRoom implements LimitUse
     {
         if (null != plan)
         {
-            final long space = snapshots.retention.pollSpace(plan.groups);
+            final long space = snapshots.retention.pollSpace();
             longestSnapshot = Math.max(longestSnapshot, Room.snapshotLengthFor(space, segmentLength));
             // A learner cannot wait for a whole period, because the leader promotes it by its first capacities.
             followSpace(isPeriodOver || !raft.configuration().isVoter(config.nodeId) ? space : 0);
@@ -170,11 +169,13 @@ public final class MemberRoom implements LimitUse
         {
             final long length = Room.snapshotLengthFor(space, segmentLength);
             final long fitting = Math.max(Math.max(segmentLength, length / 8), leftFor(SharedLimit.KEYS, length));
-            final long wanted = 2 * needed(SharedLimit.KEYS);
+            final long needed = needed(SharedLimit.KEYS);
+            // The space of one of several groups swings with its own log, so only a use beyond the capacity counts.
+            final long wanted = plan.groups > 1 ? used(SharedLimit.KEYS) : 2 * needed;
             if (fitting < Math.min(keysByPlan, keysBySpace) ||
                 keysBySpace < Math.clamp(wanted, fitting / 2, fitting / 4 * 3))
             {
-                keysBySpace = Math.clamp(wanted, fitting / 4 * 3, fitting / 8 * 7);
+                keysBySpace = Math.clamp(2 * needed, fitting / 4 * 3, fitting / 8 * 7);
             }
             keysBySpace = fitting / 8 * 7 >= keysByPlan ? Long.MAX_VALUE : keysBySpace;
             mostKeysBySpace = Math.max(mostKeysBySpace, keysBySpace);

@@ -32,7 +32,7 @@ final class Retention
     private static final int TAIL_DIVISOR = 16;
     private static final int MIN_LAG_SEGMENTS = 8;
     /** The log needs this much room while a short snapshot is written and checked. */
-    private static final int RESERVE_SEGMENTS = 8;
+    static final int RESERVE_SEGMENTS = 8;
     private static final int SHORT_SNAPSHOT_SEGMENTS = 4;
     private static final int BACKLOG_SEGMENTS = 2;
     /** The log may take this many segments before a look sees that the free length has fallen. */
@@ -65,6 +65,9 @@ final class Retention
     private long lastOwnLength;
     /** The bytes of the disk that this group's limits count on. */
     long plannedSpace;
+
+    /** The number of groups that share the disk. */
+    int groups = 1;
     /** As {@link SnapshotReserve#wantedLength}. */
     long reservedLength;
     /** Free bytes of the disk at the last look. */
@@ -98,10 +101,15 @@ final class Retention
         return isShortOfSpace && !isApplyingFirst && 0 == staleLooks;
     }
 
-    /** The most bytes that the disk had for this one of its groups since the last call; 0 if that is not known. */
-    long pollSpace(final int groups)
+    /** The most bytes that the disk had for this one of its groups since the last poll; 0 if that is not known. */
+    long bestSpace()
     {
-        final long space = bestOwnLength + bestFreeLength / groups;
+        return bestOwnLength + bestFreeLength / groups;
+    }
+
+    long pollSpace()
+    {
+        final long space = bestSpace();
         bestOwnLength = 0;
         bestFreeLength = 0;
         return space;
@@ -123,7 +131,7 @@ final class Retention
     long longestSnapshot()
     {
         return !policy.isAdaptive() || Long.MAX_VALUE == freeLength ? Long.MAX_VALUE :
-            Room.snapshotLengthFor(freeLength + log.diskLength() + store.diskLength(), policy.segmentLength());
+            Room.snapshotLengthFor(freeLength / groups + log.diskLength() + store.diskLength(), policy.segmentLength());
     }
 
     /** The bytes of log that only others need. They count until the flusher has deleted their files. */

@@ -229,6 +229,7 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
         }
         output = store.receive(wanted.manifest);
         begunIndex = log.lastIndex();
+        seenChunk = -1;
         isFinishing = false;
         current = null == output ? null : wanted;
         return null != output;
@@ -319,11 +320,16 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
             progressNs = nowNs;
         }
         if (null != output && !isFinishing && (output.index() <= raft.commitIndex() ||
-            retention.isShortOfSpace() && log.lastIndex() > begunIndex ||
-            log.isFull() && nowNs - progressNs > STALL_TIMEOUTS * raft.longestTimeoutNs()))
+            retention.isShortOfSpace() && log.lastIndex() > begunIndex || blocksOwnSnapshot(raft, nowNs)))
         {
             output.discard();
         }
+    }
+
+    private boolean blocksOwnSnapshot(final Raft raft, final long nowNs)
+    {
+        return log.isFull() && snapshots.appliedIndex() > snapshots.newestIndex() &&
+            nowNs - progressNs > STALL_TIMEOUTS * raft.longestTimeoutNs();
     }
 
     /** The writing of a snapshot has ended, which may be the received one. */

@@ -227,7 +227,9 @@ final class SnapshotSchedule
     /** Whether a member that catches up needs a snapshot for its disk before it can reach a common index. */
     private boolean isDiskFirst(final long appliedBytes)
     {
-        return isBehind && freeLength - 2 * stateLength < MAX_INTERVALS * intervalBytes() - (appliedBytes - lastBytes);
+        final long room = freeLength - stateLength / 2 * 3 - Retention.RESERVE_SEGMENTS * policy.segmentLength();
+
+        return isBehind && policy.isAdaptive() && room < MAX_INTERVALS * intervalBytes() - (appliedBytes - lastBytes);
     }
 
     /** Short steps cost throughput. So any index will do for a member that has passed several, as a leader may. */
