@@ -40,7 +40,7 @@ final class RebootMutants
                 "internal/replica/ReplicaSnapshots", List.of(
                     new Mutant.Edit("return retention.isShortOfSpace() && !catchUp", "return false && !catchUp"),
                     new Mutant.Edit("if (!wouldFreeLog(raft", "if (!catchUp.isUpToDate() || !wouldFreeLog(raft")))
-                .huntedBy("reboots"),
+                .huntedBy("sim.scenario.reboots.RebootsTest"),
             of("a member notices only a full disk", 109, "replica/Retention",
                 "store.freeLength()", "Long.MAX_VALUE"));
     }

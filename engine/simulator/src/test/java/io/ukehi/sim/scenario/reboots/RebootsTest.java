@@ -4,6 +4,7 @@ import static io.ukehi.Fields.field;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +54,15 @@ class RebootsTest
         world.run();
 
         assertTrue(isReached[0], "the leader no longer reaches the reserve with this seed: find another");
+    }
+
+    /** For planted faults: a member is far behind, with a large state on a small disk. Few seeds draw all three. */
+    static void simulate(final long seed)
+    {
+        new SplittableRandom(seed).longs().mapToObj(Reboots::new)
+            .filter(world -> world.settings.isDiskSmall() && world.settings.stateLength() > 450_000 &&
+                RebootSettings.Absence.SHORT != world.settings.absence())
+            .findFirst().orElseThrow().run();
     }
 
     private static boolean leadsWithinReserve(final RebootMember member)
