@@ -132,6 +132,11 @@ final class Replicator
         return isAnswering() && !peer.isDiskFull && !peer.isDiskSlow;
     }
 
+    boolean awaitsSnapshot()
+    {
+        return isBehindLog && isAnswering();
+    }
+
     /** Sends what the windows allow. */
     int doWork()
     {

@@ -237,6 +237,19 @@ final class Replicators
         return needed;
     }
 
+    /** As {@link SnapshotControl#isAwaited}. */
+    boolean isSnapshotAwaited()
+    {
+        for (final Replicator replicator : replicators)
+        {
+            if (replicator.awaitsSnapshot())
+            {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** As {@link SnapshotControl#neededAfterSnapshotsFrom}. */
     long neededAfterSnapshotsFrom()
     {

@@ -36,6 +36,12 @@ public final class SnapshotControl
         return digests;
     }
 
+    /** Whether this node leads, and a peer that answers needs a snapshot. */
+    public boolean isAwaited()
+    {
+        return state.isLeader() && replicators.isSnapshotAwaited();
+    }
+
     /** Progress of the slowest snapshot being sent, in percent; -1 if none is sent. */
     public int sentPercent()
     {

@@ -43,7 +43,7 @@ final class SnapshotSchedule
     static final int MIN_FREED_SEGMENTS = 2;
 
     /** Election timeouts for which a leader with a damaged snapshot waits for a commit. */
-    private static final int COMMIT_TIMEOUTS = 20;
+    static final int COMMIT_TIMEOUTS = 20;
     /** The wait after a failed snapshot doubles so often, because each attempt costs the clients time. */
     private static final int MAX_DOUBLINGS = 3;
     private static final long MIN_RETRY_NS = SECOND_NS / 10;

@@ -15,6 +15,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -84,6 +86,44 @@ class FailuresTest extends ThreeMembers
             assertAllHave(orders);
         }
         assertTrue(toldCount > 0 && orders > 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldHandOverLeadershipWhenTheMajorityForAFailureNeedsACorruptSnapshot(final boolean isNeededToCommit)
+    {
+        snapshots = SnapshotPolicy.BY_HAND.keeping(0, 0);
+        begin(FailuresTest::faulty);
+        three.stop();
+        for (int i = 0; i < 600; i++)
+        {
+            offer("x".repeat(200));
+            run(2);
+        }
+        one.replica.takeSnapshot();
+        two.replica.takeSnapshot();
+        run(2000);
+        one.corruptSnapshots();
+
+        two.losesReports = true;
+        final long index = send("pay");
+        three.start(faulty());
+        run(3000);
+        if (isNeededToCommit)
+        {
+            assertTrue(one.replica.raft().changeConfiguration(one.replica.raft().configuration().minus(2)) > 0);
+            two.losesReports = false;
+        }
+        final long term = one.replica.raft().term();
+        run(5000);
+        assertTrue(one.store.isNewestDamaged());
+        assertEquals(index, one.replica.appliedIndex());
+
+        run(15_000);
+        assertTrue(one.replica.raft().term() > term);
+        send("after");
+        assertEquals("2 orders", three.query());
+        assertFalse(one.store.isNewestDamaged());
     }
 
     @Test

@@ -36,6 +36,7 @@ import io.ukehi.statemachine.StateMachine;
 import io.ukehi.statemachine.StateMachineException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
@@ -159,6 +160,12 @@ abstract class ThreeMembers
         {
             stop();
             disk = new SimDisk();
+        }
+
+        void corruptSnapshots()
+        {
+            Arrays.stream(disk.list()).filter(name -> name.contains(".part-"))
+                .forEach(name -> disk.flipBit(name, 0, 0));
         }
 
         void leaveFree(final long length)
