@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Relates the histories of one group. A restore or a recovery of the quorum begins a history that names its parent,
@@ -106,7 +107,37 @@ public final class HistoryTree
         final History earlier = null == parent || !visited.add(own.identity()) ? null :
             contents.history().neighbours().stream().filter(other -> parent.identity() == other.identity())
             .findFirst().orElse(null);
-        return null == earlier ? own : join(lineOf(earlier.contents(), visited), parent, own);
+        if (null == earlier)
+        {
+            return own;
+        }
+        final Timeline before = lineOf(earlier.contents(), visited);
+        return parent.index() > 0 && before.recordings().stream().anyMatch(any -> isOtherLog(any, parent)) ?
+            withoutEntriesOf(before, parent, own) : join(before, parent, own);
+    }
+
+    /**
+     * Whether the times of a recording rule out the entry from which a child has gone on. A cluster that loses entries
+     * and keeps its identity has had two logs, and its history has only one of them. This reads no file, so
+     * {@link JoinedEntries} also compares the entry at the junction.
+     */
+    private static boolean isOtherLog(final Recording recording, final Parent parent)
+    {
+        return parent.index() <= recording.lastIndex() && parent.timeNs() > recording.lastTimeNs() ||
+            recording.starts().stream().anyMatch(
+                start -> start.index() <= parent.index() && start.timeNs() > parent.timeNs());
+    }
+
+    /** The entry at which the two logs have parted is not known, so the lines are related but share no entry. */
+    private static Timeline withoutEntriesOf(final Timeline earlier, final Parent parent, final Timeline own)
+    {
+        final List<Timeline.Part> parts = Stream.concat(
+            earlier.parts().stream().map(part -> new Timeline.Part(part.identity(), 0)),
+            Stream.of(own.parts().getLast())).toList();
+        final String gap = "takes no entries from " + earlier.name() + ", which has another entry " + parent.index() +
+            ": its cluster has lost entries and replaced them";
+        return new Timeline(own.name(), parts, own.recordings(), own.lastIndex(),
+            Stream.concat(Stream.of(gap), own.gaps().stream()).toList(), own.times(), false);
     }
 
     /** A history begins with a snapshot at or before its branch, so the line passes over to its files there. */

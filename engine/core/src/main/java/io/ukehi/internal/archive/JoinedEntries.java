@@ -45,8 +45,13 @@ final class JoinedEntries implements Entries
                 last += EntryFrame.alignedLength(run.buffer(), last);
             }
             isOtherLog = EntryFrame.clusterTimeNs(run.buffer(), last) != junction.timeNs();
-            final int end = last + EntryFrame.alignedLength(run.buffer(), last);
-            run.wrap(run.buffer(), run.offset(), end - run.offset(), (int)left);
+            // A reader that ends at the junction must not get the other log's entry for the junction's state.
+            if (isOtherLog && 1 == left)
+            {
+                return next(run);
+            }
+            final int end = isOtherLog ? last : last + EntryFrame.alignedLength(run.buffer(), last);
+            run.wrap(run.buffer(), run.offset(), end - run.offset(), (int)left - (isOtherLog ? 1 : 0));
         }
         left -= run.count();
         return true;
