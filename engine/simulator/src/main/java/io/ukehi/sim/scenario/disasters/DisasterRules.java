@@ -20,6 +20,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.Collection;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -59,6 +60,11 @@ final class DisasterRules
     private final Map<Long, Change> byToken = new HashMap<>();
     /** The states that clients could read, by the first time at which they could. */
     private final TreeMap<Long, Long> reads = new TreeMap<>();
+    /** The ids of the commands that were in flight at the last crash, and were first applied after the procedure. */
+    private final List<Long> inFlightIds = new ArrayList<>();
+    private int crashStep;
+    /** When the first leader after the last crash was elected; 0 until then. */
+    private long firstLeaderNs;
     private Change newest;
     private Tickets.Ticket lastTicket;
 
@@ -87,8 +93,12 @@ final class DisasterRules
     {
         world.check(change.equals(byToken.computeIfAbsent(change.token, any -> change)),
             "a fencing token is given out once, and its command has one result", change);
-        world.check(change.equals(byId.computeIfAbsent(change.ticket.id(), any -> change)), "an id is given out once",
-            change);
+        world.check(change.equals(changes.get(state)) || null == byId.put(change.ticket.id(), change),
+            "an id is given out once", change);
+        if (!changes.containsKey(state) && change.ticket.step() <= crashStep)
+        {
+            inFlightIds.add(change.ticket.id());
+        }
         // A command that was in flight at a crash has its token from before the procedure.
         if (null == changes.put(state, change) && (null == newest || change.ticket.step() > newest.ticket.step()))
         {
@@ -98,14 +108,41 @@ final class DisasterRules
         }
     }
 
-    /** A cluster that goes on without a procedure keeps its lower terms. */
+    void onCrash()
+    {
+        crashStep = world.steps;
+        inFlightIds.clear();
+        firstLeaderNs = 0;
+    }
+
+    void onLeader()
+    {
+        firstLeaderNs = 0 == firstLeaderNs ? world.timeNs() : firstLeaderNs;
+    }
+
+    /**
+     * A cluster that goes on without a procedure keeps its lower terms. It may also drop its uncommitted commands and
+     * use their ids, because it cannot know that another cluster has applied them. That cluster could not give them
+     * other ids either, because it cannot tell them from acknowledged commands.
+     */
     void onOldCluster()
     {
         newest = null;
+        inFlightIds.forEach(byId::remove);
     }
 
+    /** A procedure takes effect with its first leader. A read from then on waits for the first commit. */
     void onRead(final long state)
     {
+        if (!reads.isEmpty() && reads.lastKey() < firstLeaderNs)
+        {
+            long first = state;
+            while (changes.containsKey(first) && changes.get(first).ticket.step() > crashStep)
+            {
+                first = changes.get(first).before;
+            }
+            reads.put(firstLeaderNs, first);
+        }
         if (reads.isEmpty() || state != reads.lastEntry().getValue())
         {
             reads.put(world.timeNs(), state);

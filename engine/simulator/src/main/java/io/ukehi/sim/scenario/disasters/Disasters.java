@@ -63,6 +63,7 @@ public final class Disasters extends SteppedCluster<DisasterMember>
         {
             serve();
             crash();
+            rules.onCrash();
             rules.askAnyTimes();
             lost = copyDisks();
             carryOutProcedure();
@@ -275,6 +276,10 @@ public final class Disasters extends SteppedCluster<DisasterMember>
     @Override
     protected void afterStep()
     {
+        if (null != leader())
+        {
+            rules.onLeader();
+        }
         if (null != settledMembers() && leader().replica.appliedIndex() == leader().replica.raft().commitIndex())
         {
             rules.onRead(leader().machine.stateDigest());

@@ -37,6 +37,8 @@ final class UpgradeRules implements Ledger.Observer
     private long readTerm;
     /** The first result that the log has held against this run, even if it was truncated later. */
     private Finding objection;
+    /** The state that the objection was against. A leader's snapshot may replace it before the member stops. */
+    private Lineage objectedState;
     private long wrongSinceNs;
     private long reportedIndex;
     private int needlessDigests;
@@ -87,7 +89,11 @@ final class UpgradeRules implements Ledger.Observer
                 chronicle.onCommitted(member.id, finding);
             }
         }
-        objection = null == objection ? departure() : objection;
+        if (null == objection)
+        {
+            objection = departure();
+            objectedState = ledger.state;
+        }
     }
 
     private void readLog()
@@ -306,10 +312,11 @@ final class UpgradeRules implements Ledger.Observer
     {
         final Finding result = findings.stream().filter(finding -> finding.isResult() && to == finding.index())
             .findAny().orElse(objection);
-        check(null != result && result.contradicts(ledger) && !member.accepts(to),
+        final boolean isReplaced = null != objection && to == objection.index() && to <= ledger.loadedIndex;
+        check(null != result && (isReplaced || result.contradicts(ledger)) && !member.accepts(to),
             "a member stops only if its state differs from a result (" + message + ")", to);
 
-        final Lineage own = ledger.state.at(to);
+        final Lineage own = (isReplaced ? objectedState : ledger.state).at(to);
         final long parted = own.partsFrom(result.state());
         check(from <= parted && parted <= to, "the range of entries has the difference (" + message + ")", parted);
         // A result of builds without digests of tables looks like one of empty tables.

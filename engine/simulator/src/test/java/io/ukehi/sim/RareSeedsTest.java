@@ -1,0 +1,29 @@
+package io.ukehi.sim;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
+import io.ukehi.sim.environment.Simulation;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs seeds whose situations are too rare for the fixed seeds of {@link SwarmTest}. */
+@Tag("long")
+@Tag("compute")
+class RareSeedsTest
+{
+    @ParameterizedTest(name = "{2}")
+    @CsvSource({
+        "DISASTERS, 74001159, a backup of a salvaged log is restored beside the archive of the lost log",
+        "DISASTERS, 74001588, a backup of a log from old copies is restored beside the archive of the lost log",
+        "DISASTERS, 74002232, a history continues a log that was never archived and lacks its first snapshot",
+        "DISASTERS, 74000096, the first leader after a restore commits nothing",
+        "DISASTERS, 73004533, the old cluster drops a command that the recovered one has applied",
+        "UPGRADES, 73001093, a snapshot replaces the state of a member that is about to stop"})
+    void shouldViolateNoRule(final SmallSimulation kind, final long seed, final String situation)
+    {
+        final Simulation simulation = kind.create(seed);
+
+        assertDoesNotThrow(simulation::run, () -> situation + ": " + simulation.describe());
+    }
+}
