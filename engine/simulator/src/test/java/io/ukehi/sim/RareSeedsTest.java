@@ -19,6 +19,7 @@ class RareSeedsTest
         "DISASTERS, 74002232, a history continues a log that was never archived and lacks its first snapshot",
         "DISASTERS, 74000096, the first leader after a restore commits nothing",
         "DISASTERS, 73004533, the old cluster drops a command that the recovered one has applied",
+        "SIZES, 73007194, spare segments take the room of a snapshot from the leader",
         "UPGRADES, 73001093, a snapshot replaces the state of a member that is about to stop"})
     void shouldViolateNoRule(final SmallSimulation kind, final long seed, final String situation)
     {

@@ -223,7 +223,9 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
             return true;
         }
         // Each further attempt without room would fill this disk, and slow the leader's clients.
-        if (wasFull && retention.freeLength <= wanted.manifest.contentLength() || snapshots.giveWay())
+        // The member's own unfinished snapshot counts as room: it gives way, and its check may need this transfer.
+        wasFull &= retention.freeLength <= wanted.manifest.contentLength() - Math.max(0, snapshots.takenBytes());
+        if (wasFull || snapshots.giveWay())
         {
             return false;
         }
@@ -242,6 +244,12 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
 
         // The log after a snapshot may double the state before it shrinks it.
         return !store.has(manifest) && (wasFull || 2 * manifest.contentLength() > retention.longestSnapshot());
+    }
+
+    /** Whether the disk was too full for the last snapshot of a leader, or may be for the present one. */
+    boolean lacksRoom()
+    {
+        return wasFull || null != output && retention.freeLength <= current.manifest.contentLength();
     }
 
     /** Whether a peer has asked for a shorter snapshot since the last call. */

@@ -30,6 +30,8 @@ final class SnapshotReserve
     long dispensableLength;
     /** The bytes that should be free once the dispensable log is gone; 0 if nothing is reserved. */
     long wantedLength;
+    /** Whether a snapshot from the leader needs the room of the log's spare files. */
+    boolean isTransferShort;
 
     private final RaftLog log;
     private final SnapshotLength length;
@@ -69,7 +71,7 @@ final class SnapshotReserve
     {
         share(0);
         wantedLength = 0;
-        log.reserve(0, 0, false);
+        log.reserve(0, 0, isTransferShort);
     }
 
     /** The other groups may go on without this one. */
@@ -125,7 +127,7 @@ final class SnapshotReserve
         final long most = own + share(freeLength < least ? 0 : own);
         wantedLength = most + covered;
         final boolean isLogShort = log.diskLength() < length.expected() / 4;
-        log.reserve(isLogShort ? Math.max(1, least) : 1, most, freeLength < most);
+        log.reserve(isLogShort ? Math.max(1, least) : 1, most, freeLength < most || isTransferShort);
     }
 
     /** Returns the shares of the other groups. */
