@@ -125,7 +125,12 @@ final class ClusterLimits
             least = Math.min(least, capacity);
             most = Math.max(most, capacity);
         }
-        return most < Math.min(inForce, needed) ? Math.clamp(use.floor(limit), least, inForce) : fitting;
+        if (most < inForce)
+        {
+            return most < needed ? Math.clamp(use.floor(limit), least, inForce) : fitting;
+        }
+        // The entries in flight are still applied under the old limit, and the small member has not seen their use.
+        return fitting < inForce && use.mayOutgrow(limit, fitting) ? inForce : fitting;
     }
 
     /** Returns 0 if it is not known. A member that catches up may offer more when it has seen the use. */

@@ -9,6 +9,12 @@ public interface LimitUse
     /** The least limit that the present use fits. */
     long needed(SharedLimit limit);
 
+    /** Whether the entries that the leader has not applied yet may take the use above a capacity that it fits now. */
+    default boolean mayOutgrow(final SharedLimit limit, final long capacity)
+    {
+        return false;
+    }
+
     /** False while the state is behind the log, so that the use may be much greater. */
     default boolean isKnown()
     {

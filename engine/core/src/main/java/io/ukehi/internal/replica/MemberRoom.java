@@ -5,6 +5,8 @@ import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.consensus.SharedLimit;
 import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.raft.EntryCursor;
+import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.statemachine.CommandApplier;
 import io.ukehi.internal.statemachine.Timers;
 import java.util.concurrent.atomic.AtomicLong;
@@ -24,6 +26,8 @@ public final class MemberRoom implements LimitUse
 {
     /** The free space is measured late, so the greatest space of such a period counts. */
     private static final long PERIOD_NS = 500_000_000L;
+    /** The cursor copies so much of a sealed segment at a time. */
+    private static final int READ_LENGTH = 64 * 1024;
 
     /**
      * What a member's machine has room for.
@@ -41,6 +45,8 @@ public final class MemberRoom implements LimitUse
 
     private final RaftConfig config;
     private final Raft raft;
+    private final RaftLog log;
+    private final EntryCursor cursor;
     private final CommandApplier applier;
     private final ReplicaSnapshots snapshots;
     private final CatchUp catchUp;
@@ -61,6 +67,7 @@ public final class MemberRoom implements LimitUse
     MemberRoom(
         final RaftConfig config,
         final Raft raft,
+        final RaftLog log,
         final CommandApplier applier,
         final ReplicaSnapshots snapshots,
         final CatchUp catchUp,
@@ -68,6 +75,8 @@ public final class MemberRoom implements LimitUse
     {
         this.config = config;
         this.raft = raft;
+        this.log = log;
+        this.cursor = log.newCursor();
         this.applier = applier;
         this.snapshots = snapshots;
         this.catchUp = catchUp;
@@ -210,6 +219,19 @@ public final class MemberRoom implements LimitUse
     public long needed(final SharedLimit limit)
     {
         return used(limit) + used(limit) / 15;
+    }
+
+    /** Estimates that an entry adds at most one timer, and at most its own length to each other use. */
+    @Override
+    public boolean mayOutgrow(final SharedLimit limit, final long capacity)
+    {
+        long left = capacity - needed(limit);
+        for (long index = applier.appliedIndex() + 1;
+            left >= 0 && log.read(index, log.lastIndex(), READ_LENGTH, cursor) > 0; index += cursor.count())
+        {
+            left -= SharedLimit.TIMERS == limit ? cursor.count() : cursor.length();
+        }
+        return left < 0;
     }
 
     @Override
