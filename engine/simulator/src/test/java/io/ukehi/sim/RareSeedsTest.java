@@ -1,9 +1,11 @@
 package io.ukehi.sim;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.sim.environment.Simulation;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -20,11 +22,22 @@ class RareSeedsTest
         "DISASTERS, 74000096, the first leader after a restore commits nothing",
         "DISASTERS, 73004533, the old cluster drops a command that the recovered one has applied",
         "SIZES, 73007194, spare segments take the room of a snapshot from the leader",
+        "SIZES, 75002716, a burst of keys is in flight when a member with a small default has caught up",
+        "SIZES, 76001278, only a follower's own snapshot can make room for that of the leader",
         "UPGRADES, 73001093, a snapshot replaces the state of a member that is about to stop"})
     void shouldViolateNoRule(final SmallSimulation kind, final long seed, final String situation)
     {
         final Simulation simulation = kind.create(seed);
 
         assertDoesNotThrow(simulation::run, () -> situation + ": " + simulation.describe());
+    }
+
+    @Test
+    void shouldSendABurstWhenADatagramIsLongerThanTheLongestMessage()
+    {
+        final long seed = 73007427;
+        final int events = 20_000;
+
+        assertTrue(new Swarm(seed, 1, events).run(1), () -> Simulate.report(seed, events));
     }
 }

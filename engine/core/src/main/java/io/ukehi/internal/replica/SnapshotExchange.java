@@ -223,8 +223,7 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
             return true;
         }
         // Each further attempt without room would fill this disk, and slow the leader's clients.
-        // The member's own unfinished snapshot counts as room: it gives way, and its check may need this transfer.
-        wasFull &= retention.freeLength <= wanted.manifest.contentLength() - Math.max(0, snapshots.takenBytes());
+        wasFull &= retention.freeLength <= wanted.manifest.contentLength() - snapshots.uncheckedLength();
         if (wasFull || snapshots.giveWay())
         {
             return false;
@@ -249,7 +248,8 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
     /** Whether the disk was too full for the last snapshot of a leader, or may be for the present one. */
     boolean lacksRoom()
     {
-        return wasFull || null != output && retention.freeLength <= current.manifest.contentLength();
+        return wasFull ||
+            null != output && retention.freeLength <= current.manifest.contentLength() - output.writtenLength();
     }
 
     /** Whether a peer has asked for a shorter snapshot since the last call. */

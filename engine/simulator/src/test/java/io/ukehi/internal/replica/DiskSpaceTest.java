@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.internal.checks.CheckPolicy;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.log.HardStateFile;
@@ -53,6 +54,12 @@ class DiskSpaceTest
         }
 
         @Override
+        public long stateDigest()
+        {
+            return 1;
+        }
+
+        @Override
         public boolean isAppliedDuringSnapshot()
         {
             return true;
@@ -88,18 +95,27 @@ class DiskSpaceTest
         final Replica replica;
         final Raft raft;
         final SnapshotExchange exchange;
+        boolean isFlushing = true;
         private long nowNs;
 
         Member(final long tailAndLag)
         {
+            this(tailAndLag, CheckPolicy.OFF);
+        }
+
+        Member(final long tailAndLag, final CheckPolicy checks)
+        {
+            final RaftConfig config = new RaftConfig(1, 1);
+            // Members agree on checks only in a cluster with an identity.
+            config.newIdentity = CheckPolicy.OFF == checks ? 0 : 1;
             final HardStateFile hardState = HardStateFile.open(disk);
             log = openLog(disk);
             store = openStore(disk);
-            replica = new Replica(new RaftConfig(1, 1), log, hardState, DoubtStore.NONE,
+            replica = new Replica(config, log, hardState, DoubtStore.NONE,
                 store, SnapshotPolicy.BY_HAND.keeping(tailAndLag, tailAndLag).withSliceLength(512).adaptive(
                     SEGMENT, STATE),
-                sender,
-                new Filler(new UnsafeBuffer(new byte[400])), new ReplicaLimits(1024), new ReplicaHarness.Told());
+                sender, new Filler(new UnsafeBuffer(new byte[400])), new ReplicaLimits(1024).with(checks),
+                new ReplicaHarness.Told());
             raft = replica.raft();
             exchange = replica.snapshots.exchange;
             replica.start();
@@ -113,7 +129,10 @@ class DiskSpaceTest
                 nowNs += MS;
                 replica.onCycle(nowNs, nowNs);
                 replica.doWork();
-                log.flusher().doWork();
+                if (isFlushing)
+                {
+                    log.flusher().doWork();
+                }
                 store.worker().doWork();
             }
         }
@@ -265,6 +284,31 @@ class DiskSpaceTest
         member.leaveFree(STATE / 2);
         assertFalse(member.beginToReceive(leader));
         member.leaveFree(2 * STATE);
+        member.receive(leader);
+    }
+
+    @Test
+    void shouldCountItsOwnSnapshotAsRoomForAReceivedOneOnlyWhenItsCheckIsOverdue()
+    {
+        final Member leader = withSnapshot(100);
+        final Member member = new Member(SnapshotPolicy.BY_BYTES, CheckPolicy.every(60_000 * MS)).put(10);
+        member.leaveFree(0);
+        assertTrue(member.beginToReceive(leader));
+        member.leaveFree(0);
+        member.leaveFree(STATE + STATE / 2);
+
+        // The member commits nothing any more, so its snapshot is never checked.
+        member.isFlushing = false;
+        member.replica.takeSnapshot();
+        member.run(LOOKS);
+        member.replica.snapshots.withdrawRequests();
+        member.run(2 * LOOKS);
+        assertFalse(member.beginToReceive(leader));
+        member.run(10 * LOOKS);
+        assertTrue(member.replica.snapshotTakenBytes() >= STATE, "the snapshot has not given way early");
+
+        assertFalse(member.beginToReceive(leader), "the snapshot must end first");
+        member.run(LOOKS);
         member.receive(leader);
     }
 
