@@ -121,11 +121,17 @@ public final class HistoryTree
      * and keeps its identity has had two logs, and its history has only one of them. This reads no file, so
      * {@link JoinedEntries} also compares the entry at the junction.
      */
-    private static boolean isOtherLog(final Recording recording, final Parent parent)
+    static boolean isOtherLog(final Recording recording, final Parent parent)
     {
-        return parent.index() <= recording.lastIndex() && parent.timeNs() > recording.lastTimeNs() ||
-            recording.starts().stream().anyMatch(
-                start -> start.index() <= parent.index() && start.timeNs() > parent.timeNs());
+        return contradicts(recording.lastIndex(), recording.lastTimeNs(), parent) ||
+            recording.starts().stream().anyMatch(start -> contradicts(start.index(), start.timeNs(), parent));
+    }
+
+    /** Cluster time never falls within one log. */
+    private static boolean contradicts(final long index, final long timeNs, final Parent parent)
+    {
+        return index <= parent.index() && timeNs > parent.timeNs() ||
+            index >= parent.index() && timeNs < parent.timeNs();
     }
 
     /** The entry at which the two logs have parted is not known, so the lines are related but share no entry. */

@@ -5,13 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.internal.log.LogCursor;
+import io.ukehi.internal.log.ParentFile.Parent;
 import io.ukehi.internal.raft.ClockRecord;
 import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.segment.EntryFrame;
+import io.ukehi.log.StorageException;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
@@ -94,6 +97,49 @@ class TimelineTest
         final String message = refusal(text, text, recording("2030-01-08T12:00:00Z", 1, 100));
 
         assertTrue(message.contains(reason), message);
+    }
+
+    /** The recording has entries 10 to 80, so a branch from it has an entry's number as its minute. */
+    @ParameterizedTest
+    @CsvSource({
+        "5, 5, false", "10, 10, false", "80, 80, false", "100, 80, false", "100, 100, false",
+        "50, 81, true", "50, 9, true", "100, 79, true", "5, 11, true"})
+    void shouldTellAnotherLogByTheTimeOfTheBranch(final long index, final long minute, final boolean isOther)
+    {
+        final String begin = "2030-01-08T12:00:00Z";
+        final long timeNs = ChronoUnit.NANOS.between(Instant.EPOCH, Instant.parse(begin).plusSeconds(60 * minute));
+
+        assertEquals(isOther, HistoryTree.isOtherLog(recording(begin, 10, 80), new Parent(1, index, timeNs, 0, 1)));
+    }
+
+    /** Entry 3 is alone in its run, begins a longer one, or lies within one. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 4})
+    void shouldWithholdTheEntryOfAnotherLogAtTheJunction(final int runLength)
+    {
+        final long[] index = {0};
+        final Entries entries = run ->
+        {
+            final UnsafeBuffer frames = new UnsafeBuffer(new byte[runLength * EntryFrame.HEADER_LENGTH]);
+            for (int offset = 0; offset < frames.capacity(); offset += EntryFrame.HEADER_LENGTH)
+            {
+                index[0]++;
+                EntryFrame.putHeader(frames, offset, 0, 1, index[0], 0, index[0], EntryType.NO_OP, 0);
+            }
+            run.wrap(frames, 0, frames.capacity(), runLength);
+
+            return index[0] <= 4;
+        };
+        final Recording otherLog =
+            new Recording(List.of(new Recording.Start(0, 0, "origin", null, () -> entries)), null, 1, 4, 4);
+        final Recording.Start start = otherLog.continuedBy(recording("2030-01-08T12:00:00Z", 3, 10)).startFor(0);
+        final List<Long> read = new ArrayList<>();
+
+        final String message =
+            assertThrows(StorageException.class, () -> start.forEach(3, entry -> read.add(entry.index()))).getMessage();
+
+        assertTrue(message.contains("does not continue the earlier history"), message);
+        assertEquals(List.of(1L, 2L), read);
     }
 
     @Test
