@@ -141,13 +141,16 @@ class RunStepsTest
                 timeNs += seldom();
                 confirmed += 5 * seldom();
                 payload.putLong(0, session.id() + seldom(), LITTLE_ENDIAN);
-                payload.putLong(8, session.lastSequence() + 1 + seldom() - seldom(), LITTLE_ENDIAN);
+                final long next = session.lastSequence() + 1;
+                final long sequence = next + seldom() - seldom();
+                payload.putLong(8, sequence, LITTLE_ENDIAN);
                 payload.putLong(16, confirmed, LITTLE_ENDIAN);
                 payload.putByte(CommandLayout.BLOCK_LENGTH, (byte)(1 - seldom()));
                 payload.putByte(CommandLayout.KEY_OFFSET, (byte)random.nextInt());
                 final int length = 1 == seldom() ? random.nextInt(1, 16) : random.nextInt(27, 48);
                 payload.putByte(length - 1, (byte)random.nextInt(ACTIONS));
                 append(1 == seldom() ? TYPES[random.nextInt(TYPES.length)] : type, length);
+                assertTrue(sequence == next || session.lastSequence() < next, "a session takes only its next command");
             }
         }
 

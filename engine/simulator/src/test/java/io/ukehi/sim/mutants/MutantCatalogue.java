@@ -284,8 +284,10 @@ final class MutantCatalogue
         add(29, "a reply is forgotten before its client has it", "internal/statemachine/SessionState",
             "firstUnanswered = Math.clamp(newFirstUnanswered, firstUnanswered, lastSequence + 1);",
             "firstUnanswered = lastSequence + 1;");
-        add(29, "a command is applied before one that came before it", "internal/statemachine/SessionApplier",
-            "else if (isNext &&", "else if (");
+        // A leader refuses such a command, so the logs of whole clusters hardly ever have one that would find room.
+        MUTANTS.add(new Mutant("a command is applied before one that came before it", 29,
+            "internal/statemachine/SessionApplier", "else if (isNext &&", "else if (")
+            .huntedBy(RunMutants.RANDOM_LOGS));
         add(29, "a session expires by the clock of the replica", "internal/statemachine/Sessions",
             "timeNs += Math.min(MAX_STEP_NS, entryClusterTimeNs - clusterTimeNs);",
             "timeNs += System.nanoTime() & 1023;");
