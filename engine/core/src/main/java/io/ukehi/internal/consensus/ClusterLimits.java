@@ -24,6 +24,12 @@ import java.util.Arrays;
  */
 final class ClusterLimits
 {
+    /**
+     * A limit waits at most this long for entries in flight before it falls, because a busy leader always has some. By
+     * then, a member that has room for a growing use has seen that use and offered more.
+     */
+    private static final long MAX_POSTPONEMENT_NS = 1_500_000_000L;
+
     LimitUse use = LimitUse.NONE;
 
     private final RaftConfig config;
@@ -34,6 +40,8 @@ final class ClusterLimits
     /** Index of the configuration for which the maximum command length was computed. */
     private long lengthIndex;
     private int agreedCommandLength;
+    private boolean isPostponing;
+    private long postponedSinceNs;
 
     ClusterLimits(
         final RaftConfig config, final Membership membership, final Peers peers, final ClusterVersion releases)
@@ -83,13 +91,16 @@ final class ClusterLimits
     }
 
     /** The configuration with lower limits. That needs no word of an absent member, which a smaller one may replace. */
-    Configuration withLowerLimits(final Configuration current)
+    Configuration withLowerLimits(final Configuration current, final long nowNs)
     {
+        postponedSinceNs = isPostponing ? postponedSinceNs : nowNs;
+        isPostponing = false;
+        final boolean mayWait = nowNs - postponedSinceNs < MAX_POSTPONEMENT_NS;
         Configuration lowered = current;
         for (int i = 0; use.isKnown() && i < SharedLimit.ALL.size(); i++)
         {
             final SharedLimit limit = SharedLimit.ALL.get(i);
-            lowered = limit.isSetIn(current) ? limit.with(lowered, lowered(current, limit)) : lowered;
+            lowered = limit.isSetIn(current) ? limit.with(lowered, lowered(current, limit, mayWait)) : lowered;
         }
         return lowered;
     }
@@ -110,7 +121,7 @@ final class ClusterLimits
         return least > inForce || !limit.isSetIn(current) && most < inForce ? least : inForce;
     }
 
-    private long lowered(final Configuration current, final SharedLimit limit)
+    private long lowered(final Configuration current, final SharedLimit limit, final boolean mayWait)
     {
         final long inForce = limit.of(current);
         final long needed = use.needed(limit);
@@ -130,7 +141,10 @@ final class ClusterLimits
             return most < needed ? Math.clamp(use.floor(limit), least, inForce) : fitting;
         }
         // The entries in flight are still applied under the old limit, and the small member has not seen their use.
-        return fitting < inForce && use.mayOutgrow(limit, fitting) ? inForce : fitting;
+        final boolean mustWait = mayWait && fitting < inForce && use.mayOutgrow(limit, fitting);
+        isPostponing |= mustWait;
+
+        return mustWait ? inForce : fitting;
     }
 
     /** Returns 0 if it is not known. A member that catches up may offer more when it has seen the use. */

@@ -146,7 +146,7 @@ final class ConfigurationChange
         }
         isNews = false;
         namedIndex = state.membership.index();
-        Configuration entered = state.clusterLimits.withLowerLimits(named(current));
+        Configuration entered = state.clusterLimits.withLowerLimits(named(current), state.nowNs());
         final boolean isUpgraded = state.clusterVersion.allKnowIdentity();
         if (0 == current.identity() && 0 != state.config.newIdentity && isUpgraded)
         {

@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
  *   <li>Other files may share the disk. The capacity for request keys follows the space that these leave, because only
  *   entries remove expired keys, and a disk that is full of keys could take no entry.</li>
  * </ul>
- * Duty-cycle thread; allocates only when a capacity changes.
+ * Duty-cycle thread; allocates only when a capacity or a limit is about to change.
  */
 public final class MemberRoom implements LimitUse
 {
@@ -46,7 +46,6 @@ public final class MemberRoom implements LimitUse
     private final RaftConfig config;
     private final Raft raft;
     private final RaftLog log;
-    private final EntryCursor cursor;
     private final CommandApplier applier;
     private final ReplicaSnapshots snapshots;
     private final CatchUp catchUp;
@@ -76,7 +75,6 @@ public final class MemberRoom implements LimitUse
         this.config = config;
         this.raft = raft;
         this.log = log;
-        this.cursor = log.newCursor();
         this.applier = applier;
         this.snapshots = snapshots;
         this.catchUp = catchUp;
@@ -225,10 +223,15 @@ public final class MemberRoom implements LimitUse
     @Override
     public boolean mayOutgrow(final SharedLimit limit, final long capacity)
     {
+        // A lasting cursor would keep a buffer for the longest entry that it has read.
+        final EntryCursor cursor = log.newCursor();
         long left = capacity - needed(limit);
-        for (long index = applier.appliedIndex() + 1;
-            left >= 0 && log.read(index, log.lastIndex(), READ_LENGTH, cursor) > 0; index += cursor.count())
+        for (long index = applier.appliedIndex() + 1; left >= 0 && index <= log.lastIndex(); index += cursor.count())
         {
+            if (log.read(index, log.lastIndex(), READ_LENGTH, cursor) <= 0)
+            {
+                return true;
+            }
             left -= SharedLimit.TIMERS == limit ? cursor.count() : cursor.length();
         }
         return left < 0;

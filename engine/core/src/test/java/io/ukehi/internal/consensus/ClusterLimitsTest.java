@@ -94,6 +94,37 @@ class ClusterLimitsTest
         assertTrue(solo.raft.lackOf(3).contains("of state"));
     }
 
+    @Test
+    void shouldWaitOnlyBrieflyForEntriesInFlightBeforeALimitFalls()
+    {
+        solo.config.configuration = Configuration.ofVoters(1, 2, 3).withIdentity(IDENTITY).withStateLimit(500);
+        lead(500);
+        solo.raft.limitUse(new LimitUse()
+        {
+            @Override
+            public long needed(final SharedLimit limit)
+            {
+                return 250;
+            }
+
+            @Override
+            public boolean mayOutgrow(final SharedLimit limit, final long capacity)
+            {
+                return true;
+            }
+        });
+        introduce(2, 1, 300);
+        solo.lead();
+
+        for (int seconds = 0; seconds < 2; seconds++)
+        {
+            assertEquals(500, agree());
+            solo.standStill(TimeUnit.SECONDS.toNanos(1));
+            introduce(2, 1, 300);
+        }
+        assertEquals(300, agree());
+    }
+
     private void leadWithHeap(final int timerCapacity, final long replyCapacity)
     {
         solo.config.timerCapacity = timerCapacity;
