@@ -78,7 +78,10 @@ public record LeftOut(Timeline line, long commands, long unreadCount)
         final long[] commands = {0};
         final long readCount =
             visit(line, sharedIndex, line.lastIndex(), command -> commands[0] += kept.contains(command) ? 0 : 1);
-        final long unsure = keptCount >= MAX_ENTRIES ? 0 : Math.min(commands[0], keptIndex - sharedIndex - keptCount);
+        // Entries of the state that were not read may be the same commands, unless they lie beyond all compared ones.
+        final boolean isCompared = keptCount >= MAX_ENTRIES && range.timeline().recordings().stream().anyMatch(
+            recording -> recording.startIndex() <= sharedIndex && sharedIndex + MAX_ENTRIES <= recording.lastIndex());
+        final long unsure = isCompared ? 0 : Math.min(commands[0], keptIndex - sharedIndex - keptCount);
         return new LeftOut(
             line, commands[0] - unsure, Math.max(0, line.lastIndex() - sharedIndex) - readCount + unsure);
     }
@@ -108,9 +111,15 @@ public record LeftOut(Timeline line, long commands, long unreadCount)
             final Recording before = line.recordings().get(i - 1);
             final Recording after = line.recordings().get(i);
             final long endIndex = line.sharedIndex(line.ownerOf(before.lastIndex()));
-            return endIndex > (isBranchLeftOut ? after.firstIndex() : before.lastIndex()) && Terms.isSkip(
+            return endIndex > (isBranchLeftOut ? after.firstIndex() : before.lastIndex()) && isLoss(
                 LastEntry.of(before, before.lastIndex()).term(), LastEntry.of(after, after.firstIndex()).term());
         });
+    }
+
+    /** A term that falls belongs to a backup of the lost log, beside the archive of the log that has replaced it. */
+    private static boolean isLoss(final long termBefore, final long termAfter)
+    {
+        return termAfter < termBefore || Terms.isSkip(termBefore, termAfter);
     }
 
     /** Passes on a number for each command that tells it from all others. Returns the number of entries read. */
