@@ -10,9 +10,10 @@ import java.util.Arrays;
  * {@link Configuration}, so that they are in force from the same entry on everywhere.
  * <p>
  * <b>Each {@link SharedLimit}</b> follows the capacities that the members report. There is no limit until all members
- * have a release that knows it. A limit rises when all members have more. It falls to a member's capacity as soon as
- * the present use fits that. Otherwise it stays, because one small member must not make the others refuse all writes,
- * and it falls only when no member has that much. A member that is too small does not become a voter.
+ * have a release that knows it. A limit rises when all members have more. It falls to a member's capacity if the
+ * present use fits that, after a short wait for entries in flight that may outgrow it. Otherwise it stays, because one
+ * small member must not make the others refuse all writes, and it falls only when no member has that much. A member
+ * that is too small does not become a voter.
  * <p>
  * <b>The keys' retention</b> rises when all members want more, and falls when no member wants that much.
  * <p>
@@ -25,8 +26,8 @@ import java.util.Arrays;
 final class ClusterLimits
 {
     /**
-     * A limit waits at most this long for entries in flight before it falls, because a busy leader always has some. By
-     * then, a member that has room for a growing use has seen that use and offered more.
+     * After this time a limit falls at its next review in spite of entries in flight, because a busy leader always has
+     * some. By then, a member that has room for a growing use has seen that use and offered more.
      */
     private static final long MAX_POSTPONEMENT_NS = 1_500_000_000L;
 
@@ -50,6 +51,12 @@ final class ClusterLimits
         this.membership = membership;
         this.peers = peers;
         this.releases = releases;
+    }
+
+    /** A term of leadership begins. It has its own entries in flight, so an earlier wait does not count. */
+    void begin()
+    {
+        isPostponing = false;
     }
 
     /** A member has reported a different maximum command length. */
@@ -138,6 +145,7 @@ final class ClusterLimits
         }
         if (most < inForce)
         {
+            // This must not wait, because the limit in force fits no member, and all disks may be filling up.
             return most < needed ? Math.clamp(use.floor(limit), least, inForce) : fitting;
         }
         // The entries in flight are still applied under the old limit, and the small member has not seen their use.

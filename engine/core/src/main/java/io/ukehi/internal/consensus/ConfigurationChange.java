@@ -38,6 +38,7 @@ final class ConfigurationChange
     {
         begunIndex = 0;
         isNews = true;
+        state.clusterLimits.begin();
     }
 
     /**

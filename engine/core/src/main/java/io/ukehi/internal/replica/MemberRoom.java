@@ -28,6 +28,8 @@ public final class MemberRoom implements LimitUse
     private static final long PERIOD_NS = 500_000_000L;
     /** The cursor copies so much of a sealed segment at a time. */
     private static final int READ_LENGTH = 64 * 1024;
+    /** A longer backlog counts as too much growth, because reading all of it would hold up the duty cycle. */
+    private static final long MAX_BACKLOG_LENGTH = 1024 * 1024;
 
     /**
      * What a member's machine has room for.
@@ -219,20 +221,27 @@ public final class MemberRoom implements LimitUse
         return used(limit) + used(limit) / 15;
     }
 
-    /** Estimates that an entry adds at most one timer, and at most its own length to each other use. */
+    /**
+     * Estimates that an entry adds one timer, and its own length to each other use. It can add more, as with a long
+     * reply. The lower limit then refuses further growth, as any full limit does.
+     */
     @Override
     public boolean mayOutgrow(final SharedLimit limit, final long capacity)
     {
+        if (SharedLimit.TIMERS == limit)
+        {
+            return log.lastIndex() - applier.appliedIndex() > capacity - needed(limit);
+        }
         // A lasting cursor would keep a buffer for the longest entry that it has read.
         final EntryCursor cursor = log.newCursor();
-        long left = capacity - needed(limit);
+        long left = Math.min(capacity - needed(limit), MAX_BACKLOG_LENGTH);
         for (long index = applier.appliedIndex() + 1; left >= 0 && index <= log.lastIndex(); index += cursor.count())
         {
             if (log.read(index, log.lastIndex(), READ_LENGTH, cursor) <= 0)
             {
                 return true;
             }
-            left -= SharedLimit.TIMERS == limit ? cursor.count() : cursor.length();
+            left -= cursor.length();
         }
         return left < 0;
     }

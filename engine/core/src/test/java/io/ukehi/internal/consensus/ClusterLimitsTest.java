@@ -10,6 +10,8 @@ import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.InMemoryCluster;
 import io.ukehi.internal.raft.Introduction;
 import io.ukehi.internal.raft.KeyTerms;
+import io.ukehi.internal.raft.Messages;
+import io.ukehi.internal.raft.VoteKind;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -94,8 +96,7 @@ class ClusterLimitsTest
         assertTrue(solo.raft.lackOf(3).contains("of state"));
     }
 
-    @Test
-    void shouldWaitOnlyBrieflyForEntriesInFlightBeforeALimitFalls()
+    private void leadWithABacklog()
     {
         solo.config.configuration = Configuration.ofVoters(1, 2, 3).withIdentity(IDENTITY).withStateLimit(500);
         lead(500);
@@ -115,6 +116,12 @@ class ClusterLimitsTest
         });
         introduce(2, 1, 300);
         solo.lead();
+    }
+
+    @Test
+    void shouldWaitOnlyBrieflyForEntriesInFlightBeforeALimitFalls()
+    {
+        leadWithABacklog();
 
         for (int seconds = 0; seconds < 2; seconds++)
         {
@@ -123,6 +130,19 @@ class ClusterLimitsTest
             introduce(2, 1, 300);
         }
         assertEquals(300, agree());
+    }
+
+    @Test
+    void shouldWaitForEntriesInFlightAgainInALaterTerm()
+    {
+        leadWithABacklog();
+        assertEquals(500, agree());
+
+        solo.raft.step(Messages.voteReply(2, VoteKind.VOTE, solo.raft.term() + 1, solo.raft.term(), false));
+        solo.listen(TimeUnit.SECONDS.toNanos(2)).lead();
+        introduce(2, 1, 300);
+
+        assertEquals(500, agree());
     }
 
     private void leadWithHeap(final int timerCapacity, final long replyCapacity)
