@@ -77,7 +77,8 @@ final class NodeReplica
         }
         adapter = new PeerAdapter(storage.peerClusterId(), context.groupId(), memberId, new int[0], raft, aeron.drops)
             .introductions((fromId, introduction) -> aeron.peers().onIntroduction(
-                fromId, introduction, raft.onIntroduction(fromId, introduction)));
+                fromId, introduction, raft.onIntroduction(fromId, introduction),
+                raft.isForeign(introduction.identity)));
         Stage.start(clock);
         probe = Stage.isOn() ? new StageProbe(memberId, replica) : null;
         aeron.listen(adapter, this::onPeerMessage, raft::introduce);

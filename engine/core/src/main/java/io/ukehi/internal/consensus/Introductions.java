@@ -53,7 +53,7 @@ final class Introductions
         return true;
     }
 
-    private boolean isForeign(final long identity)
+    boolean isForeign(final long identity)
     {
         return 0 != identity && 0 != state.identity() && identity != state.identity();
     }

@@ -149,11 +149,14 @@ public final class AeronPeers implements PeerLink, AutoCloseable
     }
 
     /**
-     * A node has introduced itself. If it is no member it becomes a guest, or stays one.
+     * A node has introduced itself. If it is no member it becomes a guest, or stays one. That includes a run which Raft
+     * does not accept yet, because only this node's answer tells it which earlier run it has to account for.
      *
-     * @param isHeard whether Raft accepts it as the process of its member.
+     * @param isHeard   whether Raft accepts it as the process of its member.
+     * @param isForeign whether it belongs to another cluster, and so gets no place as a guest.
      */
-    public void onIntroduction(final int fromId, final Introduction introduction, final boolean isHeard)
+    public void onIntroduction(
+        final int fromId, final Introduction introduction, final boolean isHeard, final boolean isForeign)
     {
         final PeerStreams present = find(fromId);
         if (introduction.isClaimed)
@@ -169,7 +172,7 @@ public final class AeronPeers implements PeerLink, AutoCloseable
             }
             return;
         }
-        if (!isHeard && null == present)
+        if (isForeign && null == present)
         {
             return;
         }

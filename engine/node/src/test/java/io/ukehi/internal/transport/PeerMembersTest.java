@@ -135,8 +135,20 @@ class PeerMembersTest
         assertEquals(AeronPeers.MAX_GUESTS, node.peers.guestCount());
     }
 
+    @Test
+    void shouldLinkToARunThatIsNotAcceptedYetButNotToAnotherCluster() throws IOException
+    {
+        final PeerNode node = start(1, PeerNode.freeEndpoints(1).get(0));
+        final String address = "127.0.0.1:" + PeerNode.freeEndpoints(1).get(0).port();
+
+        node.peers.onIntroduction(2, PeerMessageSamples.introduction(1, 0, address), false, true);
+        assertEquals(0, node.peers.guestCount());
+        node.peers.onIntroduction(2, PeerMessageSamples.introduction(1, 0, address), false, false);
+        assertEquals(1, node.peers.guestCount());
+    }
+
     private static void introduce(final PeerNode node, final int id, final String address)
     {
-        node.peers.onIntroduction(id, PeerMessageSamples.introduction(1, 0, address), true);
+        node.peers.onIntroduction(id, PeerMessageSamples.introduction(1, 0, address), true, false);
     }
 }

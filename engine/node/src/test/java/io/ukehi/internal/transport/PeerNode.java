@@ -68,7 +68,7 @@ final class PeerNode implements AutoCloseable
         {
             final Introduction introduction =
                 PeerMessageSamples.introduction(100 + nodeId, 0, builder.own().address());
-            adapter.introductions((fromId, said) -> peers.onIntroduction(fromId, said, true));
+            adapter.introductions((fromId, said) -> peers.onIntroduction(fromId, said, true, false));
             peers.introducer(toId -> publisher.sendIntroduction(toId, introduction));
         }
     }
