@@ -239,6 +239,41 @@ class NodeMembersTest
         }
     }
 
+    /** The learner remembers a run id of member 2, but has no address of it, because it has seen its removal. */
+    @Tag("long")
+    @Test
+    void shouldFollowALeaderThatWasRemovedAndAddedAgainWhileAMemberWasAway() throws Exception
+    {
+        try (TestCluster cluster = cluster(1, 2))
+        {
+            cluster.start().awaitLeader();
+            final UkehiNode learner = cluster.start(3);
+            change(cluster, leader -> leader.addLearner(cluster.address(3)));
+            cluster.start(2);
+            change(cluster, leader -> leader.addMember(cluster.address(2)));
+            Await.await(() ->
+            {
+                cluster.node(1).transferLeadership(2).join();
+                return 2 == learner.leaderId();
+            });
+            change(cluster, leader -> leader.removeMember(2));
+            Await.await(() -> 1 == learner.leaderId());
+            awaitApplied(learner, cluster.node(1));
+            cluster.stop(3);
+
+            cluster.stop(2);
+            IoUtil.delete(directory.resolve("node-2").toFile(), false);
+            cluster.start(2);
+            change(cluster, leader -> leader.addMember(cluster.address(2)));
+            change(cluster, leader -> leader.removeMember(1));
+            cluster.stop(1);
+            final UkehiNode leader = cluster.awaitLeader();
+            TestCluster.put(leader, "key", "value");
+
+            awaitApplied(cluster.start(3), leader);
+        }
+    }
+
     @Tag("long")
     @Test
     void shouldHaveALearnerThatFollowsAndNeverLeads() throws Exception

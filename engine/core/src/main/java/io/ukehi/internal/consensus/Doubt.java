@@ -100,8 +100,8 @@ final class Doubt implements Eligibility, OlderCopies
             oldCopyCheck.isComplete(lastLogTerm, lastLogIndex);
     }
 
-    /** Whether this node has no entries, and knows of no earlier ones. */
-    boolean isNew()
+    @Override
+    public boolean isNew()
     {
         return store.isNew() && 0 == state.log.lastIndex();
     }

@@ -8,6 +8,9 @@ interface OlderCopies
     /** Whether this node may have lost entries. It tells the others. */
     boolean isDoubtful();
 
+    /** Whether this node has no entries, and knows of no earlier ones. */
+    boolean isNew();
+
     /** A peer knows a run id that this directory never had. Returns false if everything was in doubt already. */
     boolean onOlderCopy();
 

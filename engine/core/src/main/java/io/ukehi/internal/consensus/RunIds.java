@@ -164,6 +164,7 @@ final class RunIds
         }
         else if (0 != known && known != peer.settledRunId)
         {
+            final boolean isOfFormerDirectory = copies.isNew() && !isOnDirectory(known, introduction.knownRunNumber);
             if (!isOnDirectory(known, introduction.knownRunNumber) && copies.onOlderCopy())
             {
                 CoverageMark.OLDER_COPY.hit();
@@ -173,6 +174,12 @@ final class RunIds
             {
                 number = introduction.knownRunNumber + 1;
                 state.memory.beginRun(number, state.config.runId);
+            }
+            if (isOfFormerDirectory)
+            {
+                // A member that is away now may later name a run of that directory with the same number as one of
+                // ours, which would look like the proof of a copy. Our earlier runs have acknowledged nothing.
+                state.memory.forgetEarlierRuns();
             }
             peer.settledRunId = known;
             return true;

@@ -111,6 +111,14 @@ public final class ClusterFile implements ClusterMemory, AutoCloseable
     }
 
     @Override
+    public void forgetEarlierRuns()
+    {
+        final long runId = ownRunId(runNumber());
+        file.record.setMemory(OWN_OFFSET, OWN_LIMIT * Long.BYTES, (byte)0);
+        put(ownOffset(runNumber()), runId);
+    }
+
+    @Override
     public long ownRunId(final long number)
     {
         return number > runNumber() - OWN_LIMIT && number <= runNumber() && number > 0 ?

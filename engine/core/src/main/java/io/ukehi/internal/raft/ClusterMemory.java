@@ -50,6 +50,11 @@ public interface ClusterMemory
     {
     }
 
+    /** Makes the ids of all runs on this directory unknown, apart from the present one. */
+    default void forgetEarlierRuns()
+    {
+    }
+
     /** The id of a run on this directory, by the run's number; 0 if it is unknown. The latest ones are known. */
     default long ownRunId(final long number)
     {

@@ -162,6 +162,29 @@ class RunIdsTest
     }
 
     @Test
+    void shouldStayInNoDoubtWhenAReturningPeerKnowsARunOfTheDirectoryThatWasReplaced()
+    {
+        solo.doubt.raiseNew();
+        solo.config.runId = OWN_RUN_ID - 1;
+        solo.start(memory);
+        final Introduction ofLeader = solo.introductionOf(2, 1);
+        ofLeader.knownRunId = 4711;
+        solo.raft.onIntroduction(2, ofLeader);
+        solo.doubt.clear();
+        start();
+
+        final Introduction ofReturning = solo.introductionOf(3, 1);
+        ofReturning.knownRunId = 4711;
+        solo.raft.onIntroduction(3, ofReturning);
+        assertEquals(DoubtStore.NO_DOUBT, solo.raft.doubtfulTo());
+
+        ofReturning.knownRunId = 4712;
+        ofReturning.knownRunNumber = 2;
+        solo.raft.onIntroduction(3, ofReturning);
+        assertEquals(Long.MAX_VALUE, solo.raft.doubtfulTo(), "the run that has caught up is still known");
+    }
+
+    @Test
     void shouldStepDownWhenALeaderLearnsThatItsDirectoryIsAnOlderCopy()
     {
         start();

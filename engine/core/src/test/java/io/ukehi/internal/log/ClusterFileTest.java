@@ -62,6 +62,11 @@ class ClusterFileTest
         assertEquals(0, file.ownRunId(44), "runs that this directory has not had");
         assertEquals(140, file.ownRunId(40));
         assertEquals(999, file.ownRunId(45));
+
+        file.forgetEarlierRuns();
+        assertEquals(0, file.ownRunId(40));
+        assertEquals(999, file.ownRunId(45));
+        assertEquals(45, file.runNumber());
     }
 
     @Test

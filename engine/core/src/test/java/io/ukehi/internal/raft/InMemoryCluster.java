@@ -65,6 +65,12 @@ public final class InMemoryCluster implements ClusterMemory
     }
 
     @Override
+    public void forgetEarlierRuns()
+    {
+        ownRunIds.keySet().removeIf(number -> number != runNumber);
+    }
+
+    @Override
     public long ownRunId(final long number)
     {
         return ownRunIds.getOrDefault(number, 0L);
