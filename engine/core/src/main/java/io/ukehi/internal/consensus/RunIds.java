@@ -177,9 +177,9 @@ final class RunIds
             }
             if (isOfFormerDirectory)
             {
-                // A member that is away now may later name a run of that directory with the same number as one of
-                // ours, which would look like the proof of a copy. Our earlier runs have acknowledged nothing.
-                state.memory.forgetEarlierRuns();
+                // A member that is away now may later name one of that directory's runs, which would look like the
+                // proof of a copy. Higher numbers stay known, because that directory may still run again.
+                state.memory.forgetRunsUpTo(introduction.knownRunNumber);
             }
             peer.settledRunId = known;
             return true;
@@ -187,7 +187,7 @@ final class RunIds
         return false;
     }
 
-    /** Whether this directory has had a run. Very old ones are no longer stored, and are accepted. */
+    /** Whether this directory has had a run. Very old, skipped and forgotten numbers have no id, and are accepted. */
     private boolean isOnDirectory(final long runId, final long runNumber)
     {
         final long there = state.memory.ownRunId(runNumber);

@@ -111,11 +111,13 @@ public final class ClusterFile implements ClusterMemory, AutoCloseable
     }
 
     @Override
-    public void forgetEarlierRuns()
+    public void forgetRunsUpTo(final long number)
     {
-        final long runId = ownRunId(runNumber());
-        file.record.setMemory(OWN_OFFSET, OWN_LIMIT * Long.BYTES, (byte)0);
-        put(ownOffset(runNumber()), runId);
+        for (long earlier = Math.max(1, runNumber() - OWN_LIMIT + 1); earlier <= number; earlier++)
+        {
+            file.record.putLong(ownOffset(earlier), 0, LITTLE_ENDIAN);
+        }
+        file.store();
     }
 
     @Override

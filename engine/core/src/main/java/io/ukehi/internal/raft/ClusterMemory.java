@@ -50,8 +50,8 @@ public interface ClusterMemory
     {
     }
 
-    /** Makes the ids of all runs on this directory unknown, apart from the present one. */
-    default void forgetEarlierRuns()
+    /** Makes the ids of the runs on this directory unknown, up to a number below that of the present run. */
+    default void forgetRunsUpTo(final long number)
     {
     }
 

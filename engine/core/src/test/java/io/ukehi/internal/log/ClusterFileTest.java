@@ -63,8 +63,10 @@ class ClusterFileTest
         assertEquals(140, file.ownRunId(40));
         assertEquals(999, file.ownRunId(45));
 
-        file.forgetEarlierRuns();
-        assertEquals(0, file.ownRunId(40));
+        file.forgetRunsUpTo(39);
+        assertEquals(0, file.ownRunId(19));
+        assertEquals(0, file.ownRunId(39));
+        assertEquals(140, file.ownRunId(40));
         assertEquals(999, file.ownRunId(45));
         assertEquals(45, file.runNumber());
     }

@@ -65,9 +65,9 @@ public final class InMemoryCluster implements ClusterMemory
     }
 
     @Override
-    public void forgetEarlierRuns()
+    public void forgetRunsUpTo(final long number)
     {
-        ownRunIds.keySet().removeIf(number -> number != runNumber);
+        ownRunIds.keySet().removeIf(earlier -> earlier <= number);
     }
 
     @Override
