@@ -21,6 +21,7 @@ class RareSeedsTest
         "DISASTERS, 74002232, a history continues a log that was never archived and lacks its first snapshot",
         "DISASTERS, 74000096, the first leader after a restore commits nothing",
         "DISASTERS, 73004533, the old cluster drops a command that the recovered one has applied",
+        "DISASTERS, 79000321, a line joins the archive of a lost log to a snapshot of the salvaged one",
         "PROCEDURES, 246228572119889, a late introduction names the run of a member's former directory",
         "SIZES, 73007194, spare segments take the room of a snapshot from the leader",
         "SIZES, 75002716, a burst of keys is in flight when a member with a small default has caught up",

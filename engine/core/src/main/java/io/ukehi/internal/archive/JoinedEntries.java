@@ -8,6 +8,19 @@ import io.ukehi.log.StorageException;
 /** The entries of one history up to the first state of the next, and then those of the next. */
 final class JoinedEntries implements Entries
 {
+    /** The entries that were read before this exception may not belong to the later history. */
+    static final class OtherLogException extends StorageException
+    {
+        private static final long serialVersionUID = 1L;
+
+        OtherLogException(final Recording.Start junction)
+        {
+            super(junction.name() + " does not continue the earlier history, whose cluster has lost entries and " +
+                "replaced them. Begin after entry " + junction.index() + ", or choose the earlier history with " +
+                "--cluster");
+        }
+    }
+
     private final Entries earlier;
     private final Entries later;
     private final Recording.Start junction;
@@ -28,9 +41,7 @@ final class JoinedEntries implements Entries
     {
         if (isOtherLog)
         {
-            throw new StorageException(junction.name() + " does not continue the earlier history, whose cluster has " +
-                "lost entries and replaced them. Begin after entry " + junction.index() + ", or choose the earlier " +
-                "history with --cluster");
+            throw new OtherLogException(junction);
         }
         if (0 == left)
         {

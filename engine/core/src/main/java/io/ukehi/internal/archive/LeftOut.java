@@ -67,10 +67,20 @@ public record LeftOut(Timeline line, long commands, long unreadCount)
     private static LeftOut of(final Range range, final Timeline line)
     {
         final long sharedIndex = Math.clamp(range.timeline().sharedIndex(line), 0, range.toIndex());
-        if (mayHaveTwoLogs(Math.min(sharedIndex, line.lastIndex()), range.timeline(), line))
+        final LeftOut unknown = new LeftOut(line, 0, line.lastIndex());
+        try
         {
-            return new LeftOut(line, 0, line.lastIndex());
+            return mayHaveTwoLogs(Math.min(sharedIndex, line.lastIndex()), range.timeline(), line) ?
+                unknown : after(sharedIndex, range, line);
         }
+        catch (final JoinedEntries.OtherLogException ignore)
+        {
+            return unknown;
+        }
+    }
+
+    private static LeftOut after(final long sharedIndex, final Range range, final Timeline line)
+    {
         // A recovery of the quorum names the branch at an entry known to be committed, and keeps later ones too.
         final LongHashSet kept = new LongHashSet();
         final long keptIndex = Math.max(sharedIndex, Math.min(range.toIndex(), line.lastIndex()));
@@ -146,6 +156,10 @@ public record LeftOut(Timeline line, long commands, long unreadCount)
                     }
                     return count[0] < MAX_ENTRIES && length[0] < MAX_LENGTH;
                 });
+            }
+            catch (final JoinedEntries.OtherLogException otherLog)
+            {
+                throw otherLog;
             }
             catch (final StorageException ignore)
             {

@@ -78,6 +78,23 @@ class LeftOutTest
             .stream().mapToLong(LeftOut::unreadCount).sum());
     }
 
+    /** The child's first snapshot has another time than the parent's entry with its index. */
+    @Test
+    void shouldCountNoCommandAsCertainWhenALineJoinsTwoLogs()
+    {
+        final Recording ofParent = recording(3, 0, 90);
+        final Recording otherLog = new Recording(
+            List.of(new Recording.Start(50, 51, "other", null, () -> commands(4, 50))), null, 51, 70, 70);
+        final Timeline parent = new Timeline("parent", List.of(new Timeline.Part(PARENT, Long.MAX_VALUE)),
+            List.of(ofParent), 90, List.of(), TimesOfDay.CLUSTER_TIME, true);
+        final Timeline child = new Timeline(
+            "child", List.of(new Timeline.Part(PARENT, 60), new Timeline.Part(CHILD, Long.MAX_VALUE)),
+            List.of(ofParent.continuedBy(otherLog)), 70, List.of(), TimesOfDay.CLUSTER_TIME, false);
+
+        assertEquals(List.of(new LeftOut(child, 0, 70)),
+            LeftOut.by(new Range(parent, ofParent, 10, 10, 0, false), List.of(child)));
+    }
+
     /** Both lines are too long to be read to their ends. */
     @Test
     void shouldNotCountCommandsAsCertainlyLeftOutThatTheFirstSnapshotMayContain()
