@@ -185,6 +185,18 @@ class RunIdsTest
     }
 
     @Test
+    void shouldRefuseARunNumberThatNoDirectoryCanHaveReached()
+    {
+        start();
+        final Introduction introduction = solo.introductionOf(2, 1);
+        introduction.knownRunId = 4711;
+        introduction.knownRunNumber = Long.MAX_VALUE;
+
+        assertFalse(solo.raft.onIntroduction(2, introduction));
+        assertEquals(1, memory.runNumber());
+    }
+
+    @Test
     void shouldStepDownWhenALeaderLearnsThatItsDirectoryIsAnOlderCopy()
     {
         start();
