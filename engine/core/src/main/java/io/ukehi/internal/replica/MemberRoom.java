@@ -186,7 +186,8 @@ public final class MemberRoom implements LimitUse
             {
                 keysBySpace = Math.clamp(2 * needed, fitting / 4 * 3, fitting / 8 * 7);
             }
-            keysBySpace = fitting / 8 * 7 >= keysByPlan ? Long.MAX_VALUE : keysBySpace;
+            // A space that holds all of keysByPlan still sets a bound, because keysByPlan may rise at any look.
+            keysBySpace = fitting / 8 * 7 >= keysByPlan ? fitting / 8 * 7 : Math.min(keysBySpace, fitting);
             mostKeysBySpace = Math.max(mostKeysBySpace, keysBySpace);
         }
     }
