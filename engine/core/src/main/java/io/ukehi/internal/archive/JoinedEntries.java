@@ -8,19 +8,6 @@ import io.ukehi.log.StorageException;
 /** The entries of one history up to the first state of the next, and then those of the next. */
 final class JoinedEntries implements Entries
 {
-    /** The entries that were read before this exception may not belong to the later history. */
-    static final class OtherLogException extends StorageException
-    {
-        private static final long serialVersionUID = 1L;
-
-        OtherLogException(final Recording.Start junction)
-        {
-            super(junction.name() + " does not continue the earlier history, whose cluster has lost entries and " +
-                "replaced them. Begin after entry " + junction.index() + ", or choose the earlier history with " +
-                "--cluster");
-        }
-    }
-
     private final Entries earlier;
     private final Entries later;
     private final Recording.Start junction;
@@ -41,7 +28,9 @@ final class JoinedEntries implements Entries
     {
         if (isOtherLog)
         {
-            throw new OtherLogException(junction);
+            throw new StorageException(junction.name() + " does not continue the earlier history, whose cluster has " +
+                "lost entries and replaced them. Begin after entry " + junction.index() + ", or choose the earlier " +
+                "history with --cluster");
         }
         if (0 == left)
         {

@@ -67,20 +67,10 @@ public record LeftOut(Timeline line, long commands, long unreadCount)
     private static LeftOut of(final Range range, final Timeline line)
     {
         final long sharedIndex = Math.clamp(range.timeline().sharedIndex(line), 0, range.toIndex());
-        final LeftOut unknown = new LeftOut(line, 0, line.lastIndex());
-        try
+        if (mayHaveTwoLogs(Math.min(sharedIndex, line.lastIndex()), range, line))
         {
-            return mayHaveTwoLogs(Math.min(sharedIndex, line.lastIndex()), range.timeline(), line) ?
-                unknown : after(sharedIndex, range, line);
+            return new LeftOut(line, 0, line.lastIndex());
         }
-        catch (final JoinedEntries.OtherLogException ignore)
-        {
-            return unknown;
-        }
-    }
-
-    private static LeftOut after(final long sharedIndex, final Range range, final Timeline line)
-    {
         // A recovery of the quorum names the branch at an entry known to be committed, and keeps later ones too.
         final LongHashSet kept = new LongHashSet();
         final long keptIndex = Math.max(sharedIndex, Math.min(range.toIndex(), line.lastIndex()));
@@ -97,10 +87,14 @@ public record LeftOut(Timeline line, long commands, long unreadCount)
     }
 
     /** A cluster that has lost entries and kept its identity has had two logs, and each line may continue another. */
-    private static boolean mayHaveTwoLogs(final long index, final Timeline one, final Timeline other)
+    private static boolean mayHaveTwoLogs(final long index, final Range range, final Timeline other)
     {
+        final Timeline one = range.timeline();
         try
         {
+            // The count of commands may end before a junction.
+            one.recordings().forEach(recording -> recording.checkJunctions(index, range.toIndex()));
+            other.recordings().forEach(recording -> recording.checkJunctions(index, other.lastIndex()));
             final boolean isOwn = one.name().equals(other.name());
             return hasLossInGap(one, isOwn) || hasLossInGap(other, isOwn) || !isOwn &&
                 Stream.of(one, other).flatMap(line -> line.recordings().stream())
@@ -156,10 +150,6 @@ public record LeftOut(Timeline line, long commands, long unreadCount)
                     }
                     return count[0] < MAX_ENTRIES && length[0] < MAX_LENGTH;
                 });
-            }
-            catch (final JoinedEntries.OtherLogException otherLog)
-            {
-                throw otherLog;
             }
             catch (final StorageException ignore)
             {

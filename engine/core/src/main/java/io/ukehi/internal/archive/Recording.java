@@ -21,11 +21,24 @@ import java.util.stream.Stream;
  * Committed entries without a gap, and the states from which a reader can begin. An archive, a backup and a data
  * directory all look like this to a restore or a replay.
  *
- * @param starts the oldest first.
- * @param owner  of the entries, which a snapshot's manifest has too; null if there is no empty start.
+ * @param starts    the oldest first.
+ * @param owner     of the entries, which a snapshot's manifest has too; null if there is no empty start.
+ * @param junctions the indexes of the starts at which the files of a later history take over.
  */
-public record Recording(List<Start> starts, Owner owner, long firstTimeNs, long lastIndex, long lastTimeNs)
+public record Recording(
+    List<Start> starts, Owner owner, long firstTimeNs, long lastIndex, long lastTimeNs, List<Long> junctions)
 {
+    /** The recording of one history. */
+    public Recording(
+        final List<Start> starts,
+        final Owner owner,
+        final long firstTimeNs,
+        final long lastIndex,
+        final long lastTimeNs)
+    {
+        this(starts, owner, firstTimeNs, lastIndex, lastTimeNs, List.of());
+    }
+
     /** As in the settings of the members. */
     public record Owner(long clusterId, int groupId)
     {
@@ -176,7 +189,7 @@ public record Recording(List<Start> starts, Owner owner, long firstTimeNs, long 
         return new Recording(
             starts.stream().filter(start -> start.index <= index).map(start ->
                 new Start(start.index, start.timeNs, start.name, start.backup, () -> start.entries.get()::next))
-                .toList(), owner, firstTimeNs, index, timeNs);
+                .toList(), owner, firstTimeNs, index, timeNs, junctions.stream().filter(at -> at <= index).toList());
     }
 
     /** These entries up to the first state of another recording, which they must reach, and then all of that. */
@@ -186,6 +199,18 @@ public record Recording(List<Start> starts, Owner owner, long firstTimeNs, long 
         final Stream<Start> earlier = starts.stream().filter(start -> start.index < junction.index).map(start ->
             new Start(start.index, start.timeNs, start.name, start.backup, () -> new JoinedEntries(start, junction)));
         return new Recording(
-            Stream.concat(earlier, next.starts.stream()).toList(), owner, firstTimeNs, next.lastIndex, next.lastTimeNs);
+            Stream.concat(earlier, next.starts.stream()).toList(), owner, firstTimeNs, next.lastIndex, next.lastTimeNs,
+            Stream.concat(junctions.stream().filter(at -> at < junction.index), Stream.of(junction.index)).toList());
+    }
+
+    /**
+     * Reads up to each junction between two entries, from the start before it.
+     *
+     * @throws StorageException if the histories at a junction have different logs, or if the entries are damaged.
+     */
+    void checkJunctions(final long afterIndex, final long toIndex)
+    {
+        junctions.stream().filter(at -> afterIndex < at && at <= toIndex)
+            .forEach(at -> startFor(at - 1).forEach(at, entry -> true));
     }
 }

@@ -11,6 +11,8 @@ import java.io.ByteArrayInputStream;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Counts the commands of a parent history that the state of a restored child lacks. */
 class LeftOutTest
@@ -79,20 +81,43 @@ class LeftOutTest
     }
 
     /** The child's first snapshot has another time than the parent's entry with its index. */
-    @Test
-    void shouldCountNoCommandAsCertainWhenALineJoinsTwoLogs()
+    private static Timeline joiningTwoLogs(final Recording ofParent, final long junction)
     {
-        final Recording ofParent = recording(3, 0, 90);
-        final Recording otherLog = new Recording(
-            List.of(new Recording.Start(50, 51, "other", null, () -> commands(4, 50))), null, 51, 70, 70);
-        final Timeline parent = new Timeline("parent", List.of(new Timeline.Part(PARENT, Long.MAX_VALUE)),
-            List.of(ofParent), 90, List.of(), TimesOfDay.CLUSTER_TIME, true);
-        final Timeline child = new Timeline(
-            "child", List.of(new Timeline.Part(PARENT, 60), new Timeline.Part(CHILD, Long.MAX_VALUE)),
-            List.of(ofParent.continuedBy(otherLog)), 70, List.of(), TimesOfDay.CLUSTER_TIME, false);
+        final long lastIndex = junction + 20;
+        final Recording.Start start =
+            new Recording.Start(junction, junction + 1, "other", null, () -> commands(4, junction));
+        final Recording otherLog = new Recording(List.of(start), null, junction + 1, lastIndex, lastIndex);
 
-        assertEquals(List.of(new LeftOut(child, 0, 70)),
+        return new Timeline(
+            "child", List.of(new Timeline.Part(PARENT, junction + 10), new Timeline.Part(CHILD, Long.MAX_VALUE)),
+            List.of(ofParent.continuedBy(otherLog)), lastIndex, List.of(), TimesOfDay.CLUSTER_TIME, false);
+    }
+
+    /** The count of commands ends before the later junction. */
+    @ParameterizedTest
+    @ValueSource(longs = {50, 260_000})
+    void shouldCountNoCommandAsCertainWhenALineJoinsTwoLogs(final long junction)
+    {
+        final Recording ofParent = recording(3, 0, junction + 40);
+        final Timeline parent = new Timeline("parent", List.of(new Timeline.Part(PARENT, Long.MAX_VALUE)),
+            List.of(ofParent), ofParent.lastIndex(), List.of(), TimesOfDay.CLUSTER_TIME, true);
+        final Timeline child = joiningTwoLogs(ofParent, junction);
+
+        assertEquals(List.of(new LeftOut(child, 0, child.lastIndex())),
             LeftOut.by(new Range(parent, ofParent, 10, 10, 0, false), List.of(child)));
+    }
+
+    /** The sibling ends before the junction, so its commands seem to be among those of the state. */
+    @Test
+    void shouldDoubtASiblingWhenTheStateComesFromTheOtherOfTwoLogs()
+    {
+        final Timeline child = joiningTwoLogs(recording(3, 0, 90), 50);
+        final Timeline sibling = new Timeline(
+            "sibling", List.of(new Timeline.Part(PARENT, 20), new Timeline.Part(CHILD + 1, Long.MAX_VALUE)),
+            List.of(recording(3, 0, 20)), 20, List.of(), TimesOfDay.CLUSTER_TIME, true);
+
+        assertEquals(List.of(new LeftOut(sibling, 0, 20)),
+            LeftOut.by(new Range(child, child.recordings().getFirst(), 70, 70, 0, false), List.of(sibling)));
     }
 
     /** Both lines are too long to be read to their ends. */
