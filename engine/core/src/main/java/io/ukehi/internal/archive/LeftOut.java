@@ -44,7 +44,8 @@ public record LeftOut(Timeline line, long commands, long unreadCount)
         }
         if (range.isAtLoss())
         {
-            sentences.add("this line has lost what clients wrote between entry " + range.toIndex() + " and that time");
+            sentences.add(
+                "this line may have lost what clients wrote between entry " + range.toIndex() + " and that time");
         }
         return sentences;
     }

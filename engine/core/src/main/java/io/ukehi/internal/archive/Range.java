@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * The entries that a person means, on one line and in one of its recordings.
  *
  * @param toTimeNs the time of day that was asked for as the end; 0 if it was an index.
- * @param isAtLoss whether the chosen line has lost the entries of that time.
+ * @param isAtLoss whether the chosen line may have lost the entries of that time.
  */
 public record Range(
     Timeline timeline, Recording recording, long fromIndex, long toIndex, long toTimeNs, boolean isAtLoss)
@@ -84,7 +84,7 @@ public record Range(
         if (isLost && !isChosen || !choices.isEmpty())
         {
             throw refusal("the state at " + time + " is not known, because " + (isLost ?
-                "a restore or a recovery has dropped what followed entry " :
+                "a restore or a recovery may have dropped what followed entry " :
                 "another cluster has run after entry ") + toIndex + ". Choose a state:\n  " +
                 timeline.optionsFor(toIndex, timelines.size() > 1) + " for the state of " +
                 time.inOwnZone(timeline.times().at(toIndex, last.timeNs())) + choices, timelines);

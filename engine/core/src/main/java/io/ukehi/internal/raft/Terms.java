@@ -8,8 +8,8 @@ import io.ukehi.internal.observe.RestoreCount;
  * A restore or a recovery of the quorum cannot know the terms that it has lost, nor those of other attempts. So it
  * takes a <b>timed</b> term: the seconds since 2020. A cluster has far less than one election a second, so that term is
  * above all earlier ones. Such a procedure also <b>skips</b> terms, by which the log shows where entries may be lost.
- * Many failed elections in a row look the same. That is harmless, because it only makes the readers of the log
- * cautious.
+ * Many failed elections in a row look the same, and so does a member that is restored while the others already serve.
+ * That is harmless, because it only makes the readers of the log cautious.
  */
 public final class Terms
 {

@@ -8,6 +8,7 @@ import io.ukehi.internal.archive.Moment;
 import io.ukehi.internal.archive.Range;
 import io.ukehi.internal.archive.Recording;
 import io.ukehi.internal.archive.Timeline;
+import io.ukehi.internal.raft.Terms;
 import io.ukehi.internal.replica.Replayer;
 import io.ukehi.log.StorageException;
 import io.ukehi.sim.stepped.Tickets;
@@ -38,7 +39,8 @@ import org.agrona.DirectBuffer;
  *   <li>The archive gives the state that clients read at a time, or before the outage in which the time lies. It may
  *   add commands that were in flight. Otherwise it refuses, and the choices that it shows exist.</li>
  *   <li>It counts the commands of each line that its answer leaves out.</li>
- *   <li>It answers for the present cluster, also after an old member has returned.</li>
+ *   <li>It answers for the present cluster, also after an old member has returned. The one exception is an election
+ *   that skips terms because a member was restored late, since the log shows that just as it shows a loss.</li>
  * </ul>
  */
 final class DisasterRules
@@ -65,6 +67,10 @@ final class DisasterRules
     private int crashStep;
     /** When the first leader after the last crash was elected; 0 until then. */
     private long firstLeaderNs;
+    private long leaderTerm;
+    private long leaderSeenNs;
+    /** The beginning and the end of each election that has skipped terms while its cluster was serving. */
+    private final TreeMap<Long, Long> skips = new TreeMap<>();
     private Change newest;
     private Tickets.Ticket lastTicket;
 
@@ -115,8 +121,14 @@ final class DisasterRules
         firstLeaderNs = 0;
     }
 
-    void onLeader()
+    void onLeader(final long term)
     {
+        if (0 != firstLeaderNs && Terms.isSkip(leaderTerm, term))
+        {
+            skips.put(leaderSeenNs - TOLERANCE_NS, world.timeNs() + TOLERANCE_NS);
+        }
+        leaderTerm = term;
+        leaderSeenNs = world.timeNs();
         firstLeaderNs = 0 == firstLeaderNs ? world.timeNs() : firstLeaderNs;
     }
 
@@ -222,7 +234,8 @@ final class DisasterRules
         final Range latest = Range.find(lines, Moment.LATEST, Moment.LATEST);
         world.check(identity == latest.timeline().identity() && stateAt(latest) == reads.lastEntry().getValue(),
             "latest means the cluster that has gone on", latest.timeline());
-        if (Range.covers(latest.timeline(), momentAt(timeNs)))
+        final boolean isAtSkip = skips.headMap(timeNs).values().stream().anyMatch(endNs -> timeNs < endNs);
+        if (!isAtSkip && Range.covers(latest.timeline(), momentAt(timeNs)))
         {
             ask(lines, timeNs);
         }

@@ -278,7 +278,7 @@ public final class Disasters extends SteppedCluster<DisasterMember>
     {
         if (null != leader())
         {
-            rules.onLeader();
+            rules.onLeader(leader().replica.raft().term());
         }
         if (null != settledMembers() && leader().replica.appliedIndex() == leader().replica.raft().commitIndex())
         {
