@@ -69,7 +69,9 @@ final class DisasterRules
     private long firstLeaderNs;
     private long leaderTerm;
     private long leaderSeenNs;
-    /** The beginning and the end of each election that has skipped terms while its cluster was serving. */
+    /** The terms with which members were restored since the last crash. */
+    private final List<Long> restoredTerms = new ArrayList<>();
+    /** The beginning and the end of each election in which a cluster has skipped to one of the restoredTerms. */
     private final TreeMap<Long, Long> skips = new TreeMap<>();
     private Change newest;
     private Tickets.Ticket lastTicket;
@@ -119,11 +121,18 @@ final class DisasterRules
         crashStep = world.steps;
         inFlightIds.clear();
         firstLeaderNs = 0;
+        restoredTerms.clear();
+    }
+
+    void onRestored(final long term)
+    {
+        restoredTerms.add(term);
     }
 
     void onLeader(final long term)
     {
-        if (0 != firstLeaderNs && Terms.isSkip(leaderTerm, term))
+        if (0 != firstLeaderNs && Terms.isSkip(leaderTerm, term) &&
+            restoredTerms.stream().anyMatch(restored -> leaderTerm < restored && restored <= term))
         {
             skips.put(leaderSeenNs - TOLERANCE_NS, world.timeNs() + TOLERANCE_NS);
         }
@@ -234,10 +243,19 @@ final class DisasterRules
         final Range latest = Range.find(lines, Moment.LATEST, Moment.LATEST);
         world.check(identity == latest.timeline().identity() && stateAt(latest) == reads.lastEntry().getValue(),
             "latest means the cluster that has gone on", latest.timeline());
-        final boolean isAtSkip = skips.headMap(timeNs).values().stream().anyMatch(endNs -> timeNs < endNs);
-        if (!isAtSkip && Range.covers(latest.timeline(), momentAt(timeNs)))
+        try
         {
-            ask(lines, timeNs);
+            if (Range.covers(latest.timeline(), momentAt(timeNs)))
+            {
+                ask(lines, timeNs);
+            }
+        }
+        catch (final IllegalArgumentException refusal)
+        {
+            final boolean isAtSkip = skips.headMap(timeNs).values().stream().anyMatch(endNs -> timeNs < endNs);
+            world.check(isAtSkip && refusal.getMessage().contains("may have dropped"),
+                "the archive answers for the present cluster", refusal.getMessage());
+            checkChoices(refusal.getMessage(), lines);
         }
         checkLeftOut(latest, lines);
     }

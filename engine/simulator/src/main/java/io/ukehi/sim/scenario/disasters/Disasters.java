@@ -6,6 +6,7 @@ import io.ukehi.internal.cli.offline.QuorumRecovery;
 import io.ukehi.internal.cli.offline.TermClock;
 import io.ukehi.internal.inspect.WalReader;
 import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.raft.Terms;
 import io.ukehi.sim.SimDisk;
 import io.ukehi.sim.environment.SimArchive;
 import io.ukehi.sim.environment.SimClock;
@@ -45,6 +46,8 @@ public final class Disasters extends SteppedCluster<DisasterMember>
 
     private final List<Supplier<GroupRestore>> backups = new ArrayList<>();
     private Disks olderCopy;
+    /** The time that the last procedure has read from the operator's clock, and so made its term. */
+    private long procedureMs;
     /** Whether a history has entries that its own cluster has lost, or two clusters have taken turns. */
     boolean isTangled;
 
@@ -178,7 +181,7 @@ public final class Disasters extends SteppedCluster<DisasterMember>
     private TermClock operatorsClock()
     {
         final long errorMs = random.between(-MAX_CLOCK_ERROR_MS, MAX_CLOCK_ERROR_MS);
-        return new TermClock(() -> timeNs() / SimClock.MS + errorMs, ms -> pass(1), this::say);
+        return new TermClock(() -> procedureMs = timeNs() / SimClock.MS + errorMs, ms -> pass(1), this::say);
     }
 
     private void carryOutProcedure() throws IOException
@@ -231,6 +234,7 @@ public final class Disasters extends SteppedCluster<DisasterMember>
             source.get().timedBy(operatorsClock()).fill(member.disk, member.disk, id,
                 Configuration.ofVoters(ids).withIdentity(identity), member.logConfig().bootId(member.bootId),
                 random.nextLong() | 1);
+            rules.onRestored(Terms.at(procedureMs));
             member.disk = member.disk.handOver();
             member.startDueNs = random.nextBoolean() ? 0 : SteppedMember.NEVER;
             members.add(member);
