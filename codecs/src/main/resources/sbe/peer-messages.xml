@@ -273,7 +273,7 @@
         <field name="heardCount" id="18" type="int64" sinceVersion="2" description="Highest count that the sender has received from the run knownRunId of the receiver"/>
         <field name="epochNs" id="12" type="int64" sinceVersion="2" description="The sender's wall clock, in nanoseconds since the epoch"/>
         <field name="clusterTimeNs" id="19" type="int64" sinceVersion="2" description="The time that the sender would write into an entry, in nanoseconds since the epoch; 0 if it knows none"/>
-        <field name="clusterTimeTerm" id="21" type="Term" sinceVersion="2" description="Term of the leader from which clusterTimeNs comes"/>
+        <field name="clusterTimeTerm" id="21" type="Term" sinceVersion="2" description="Term of the leader from which clusterTimeNs comes; 0 if the sender only counts on from an old entry"/>
         <field name="membersDigest" id="13" type="int64" sinceVersion="2" description="Digest of the member ids in the sender's settings; 0 if the sender's log names the members"/>
         <field name="clientPort" id="14" type="int32" sinceVersion="2" description="The sender's port for clients; 0 if it does not say"/>
         <field name="stateCapacity" id="22" type="int64" sinceVersion="2" description="Bytes of state for which the sender has memory; 2^63 - 1 for no limit"/>

@@ -23,6 +23,7 @@ class RareSeedsTest
         "DISASTERS, 73004533, the old cluster drops a command that the recovered one has applied",
         "DISASTERS, 79000321, a line joins the archive of a lost log to a snapshot of the salvaged one",
         "DISASTERS, 82001717, a member that is restored late makes the serving cluster skip terms",
+        "DISASTERS, 270417487969281, the first leader after an outage is replaced before it has sent an entry",
         "PROCEDURES, 246228572119889, a late introduction names the run of a member's former directory",
         "SIZES, 73007194, spare segments take the room of a snapshot from the leader",
         "SIZES, 75002716, a burst of keys is in flight when a member with a small default has caught up",

@@ -12,6 +12,9 @@ import io.ukehi.internal.raft.Introduction;
  *   make it late, so that a lease lasts longer, never shorter. The leader also sends the time ({@link Introduction}),
  *   because a missed entry may be hours old when it arrives.</li>
  *   <li>A node that has just started gets the time from the others.</li>
+ *   <li>An entry from before the start or from an earlier term has an unknown age. A follower without a better time
+ *   counts on from it, but records an outage if it then leads. Otherwise the archive would take the uncounted time for
+ *   a step of the wall clocks.</li>
  *   <li>A received time counts only if it comes from the leader that wrote the newest entry here, because another
  *   leader's clock may have been ahead.</li>
  *   <li>Wall clocks count only if no member knows the time: when a cluster begins, and after all members were down.
@@ -25,6 +28,8 @@ final class ClusterClock
 {
     /** An idle leader takes in the slew this often, so that a step of the clocks finds none saved up. */
     private static final long IDLE_STAMP_NS = 1_000_000_000L;
+    /** The term of a time that no leader vouches for. No entry has it, so earlier releases also ignore that time. */
+    private static final long NO_TERM = 0;
 
     /** Whether this node has taken the time from a wall clock or from its log, and no entry records that yet. */
     boolean isAfterOutage;
@@ -34,7 +39,7 @@ final class ClusterClock
     private boolean isSet;
     private long timeNs;
     private long sinceNs;
-    /** Term of the leader whose time this is. */
+    /** Term of the leader whose time this is, or {@link #NO_TERM}. */
     private long term;
     /** Term and time of the entry that was newest when the clock was set. */
     private long newestTerm;
@@ -51,20 +56,21 @@ final class ClusterClock
      * Begins a cycle. A time that arrived in the last cycle is counted from now on, because the process may have been
      * paused between reading its clock and reading the message.
      *
-     * @param newNowNs    monotonic time.
-     * @param isFollowing whether another node is known to lead.
-     * @param entryTerm   term of the newest entry of the log.
-     * @param entryNs     cluster time of it; 0 if there is none.
+     * @param newNowNs   monotonic time.
+     * @param leaderTerm term of the leader that this node follows; 0 if it follows none.
+     * @param entryTerm  term of the newest entry of the log.
+     * @param entryNs    cluster time of it; 0 if there is none.
      */
-    void onCycle(final long newNowNs, final boolean isFollowing, final long entryTerm, final long entryNs)
+    void onCycle(final long newNowNs, final long leaderTerm, final long entryTerm, final long entryNs)
     {
         nowNs = newNowNs;
         toldSinceNs = isToldNews ? nowNs : toldSinceNs;
-        final boolean isEntryNews = isFollowing && 0 != entryNs &&
-            !(isSet && entryNs == newestNs && entryTerm == newestTerm);
+        final boolean isFollowing = 0 != leaderTerm;
+        final boolean hasArrived = entryNs != newestNs || entryTerm != newestTerm;
+        final boolean isEntryNews = isFollowing && 0 != entryNs && (hasArrived || !isSet);
         if (isEntryNews)
         {
-            set(entryTerm, entryNs);
+            set(hasArrived && entryTerm == leaderTerm ? entryTerm : NO_TERM, entryNs);
             isAfterOutage = false;
         }
         if ((isToldNews || isEntryNews) && 0 != toldNs && (0 == entryNs || toldTerm == entryTerm))
@@ -82,7 +88,7 @@ final class ClusterClock
         return isSet ? timeNs + nowNs - sinceNs : 0;
     }
 
-    /** Term of the leader whose time this node uses. */
+    /** Term of the leader whose time this node uses; 0 if no leader vouches for that time. */
     long term()
     {
         return term;
@@ -100,7 +106,7 @@ final class ClusterClock
     {
         isKnownElsewhere |= 0 != newToldNs;
         final boolean isWanted = isLeader || !isSet || ofTerm > Math.max(term, toldTerm);
-        if (0 != newToldNs && isWanted && (!isToldNews || ofTerm >= toldTerm))
+        if (0 != newToldNs && NO_TERM != ofTerm && isWanted && (!isToldNews || ofTerm >= toldTerm))
         {
             isToldNews = true;
             toldTerm = ofTerm;
@@ -117,10 +123,10 @@ final class ClusterClock
      */
     long stamp(final long ownTerm, final long wallNs, final long newestTime)
     {
+        isAfterOutage |= NO_TERM == term;
         if (!isSet)
         {
             set(ownTerm, isKnownElsewhere && 0 != newestTime ? newestTime : wallNs);
-            isAfterOutage = true;
         }
         set(ownTerm, nextNs(wallNs, newestTime));
         return timeNs;

@@ -232,7 +232,7 @@ final class RaftState
         epochNs = newEpochNs;
         listening.onCycle(newNowNs);
         final boolean isFollowing = RaftListener.NO_LEADER != leaderId && nodeId != leaderId;
-        clusterClock.onCycle(newNowNs, isFollowing, log.lastTerm(), log.lastClusterTimeNs());
+        clusterClock.onCycle(newNowNs, isFollowing ? term() : 0, log.lastTerm(), log.lastClusterTimeNs());
     }
 
     long nowNs()

@@ -42,7 +42,7 @@ public final class Introduction
     public long echoNs;
     /** The time that the sender would write into an entry; 0 if it knows none. */
     public long clusterTimeNs;
-    /** Term of the leader whose time the sender uses. */
+    /** Term of the leader whose time the sender uses; 0 if it only counts on from an old entry. */
     public long clusterTimeTerm;
     /** Digest of the member ids in the sender's settings; 0 if its log names the members. */
     public long membersDigest;
