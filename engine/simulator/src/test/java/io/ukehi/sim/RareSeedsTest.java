@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.sim.environment.Simulation;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -37,12 +36,14 @@ class RareSeedsTest
         assertDoesNotThrow(simulation::run, () -> situation + ": " + simulation.describe());
     }
 
-    @Test
-    void shouldSendABurstWhenADatagramIsLongerThanTheLongestMessage()
+    @ParameterizedTest(name = "{1}")
+    @CsvSource({
+        "73007427, a client sends a burst while a datagram is longer than the longest message",
+        "270417487968179, unused names fill the memory for replies while other clients have all sessions"})
+    void shouldViolateNoRuleInAWholeCluster(final long seed, final String situation)
     {
-        final long seed = 73007427;
         final int events = 20_000;
 
-        assertTrue(new Swarm(seed, 1, events).run(1), () -> Simulate.report(seed, events));
+        assertTrue(new Swarm(seed, 1, events).run(1), () -> situation + ": " + Simulate.report(seed, events));
     }
 }

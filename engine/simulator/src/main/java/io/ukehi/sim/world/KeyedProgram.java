@@ -91,9 +91,16 @@ final class KeyedProgram extends MortalProgram
         lastCode = null;
         while (ReplyCode.COMMITTED != lastCode && (null == lastCode || keys.isRetentionShort()))
         {
+            final long acceptedBefore = client.stats().accepted();
             offerWithKey(null);
             poll();
             awaitReplies();
+            if (null == lastCode && client.stats().accepted() > acceptedBefore && areSendersLockedOut())
+            {
+                end(false);
+                sleep(settings.sessionLimits.timeoutNs());
+                client = UkehiClient.open(nextProcess());
+            }
             if (ReplyCode.REJECTED_KEYS_FULL == lastCode)
             {
                 sleep(4 * tickNs);
@@ -109,5 +116,16 @@ final class KeyedProgram extends MortalProgram
             }
         }
         end(false);
+    }
+
+    /**
+     * Whether commands wait for memory that only a sender can free, while the waiting clients have all sessions. The
+     * sender's refusal then tells the operator to close clients.
+     */
+    private boolean areSendersLockedOut()
+    {
+        final SimNode leader = world.leader();
+        return null != leader && SenderNames.fillMemory(leader.replica().sessions()) &&
+            leader.replica().sessions().count() >= settings.sessionLimits.sessionLimit();
     }
 }

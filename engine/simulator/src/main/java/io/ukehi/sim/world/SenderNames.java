@@ -219,6 +219,12 @@ final class SenderNames
         return bytes;
     }
 
+    /** Whether the names without a session keep so many replies that other clients' commands may have to wait. */
+    static boolean fillMemory(final Sessions sessions)
+    {
+        return idleBytes(sessions) >= sessions.memory().limit() / 2;
+    }
+
     /** Bytes of all kept replies, counted anew. */
     static long keptBytes(final Sessions sessions)
     {
@@ -236,7 +242,7 @@ final class SenderNames
         final Sessions sessions = node.replica().sessions();
         Rule.check(keptBytes(sessions) == sessions.memory().keptBytes(),
             "the replies of names count against the budget", node.id(), node.replica().appliedIndex());
-        if (idleBytes(sessions) >= sessions.memory().limit() / 2)
+        if (fillMemory(sessions))
         {
             // Only the next holder or an operator can free this memory.
             world.users().onOverload();
