@@ -255,6 +255,7 @@ final class DisasterRules
             final boolean isAtSkip = skips.headMap(timeNs).values().stream().anyMatch(endNs -> timeNs < endNs);
             world.check(isAtSkip && refusal.getMessage().contains("may have dropped"),
                 "the archive answers for the present cluster", refusal.getMessage());
+            world.check(refusal.getMessage().contains("--to "), "a refusal offers a state", refusal.getMessage());
             checkChoices(refusal.getMessage(), lines);
         }
         checkLeftOut(latest, lines);
