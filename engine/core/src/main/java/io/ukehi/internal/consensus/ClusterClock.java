@@ -12,9 +12,10 @@ import io.ukehi.internal.raft.Introduction;
  *   make it late, so that a lease lasts longer, never shorter. The leader also sends the time ({@link Introduction}),
  *   because a missed entry may be hours old when it arrives.</li>
  *   <li>A node that has just started gets the time from the others.</li>
- *   <li>An entry from before the start or from an earlier term has an unknown age. A follower without a better time
- *   counts on from it, but records an outage if it then leads. Otherwise the archive would take the uncounted time for
- *   a step of the wall clocks.</li>
+ *   <li>A restarted follower does not know the age of the entries on its disk, or of those of an earlier term. Without
+ *   a better time it counts on from the newest, but records an outage if it then leads. Otherwise the archive would
+ *   take the uncounted time for a step of the wall clocks. Other nodes do not adopt such a time. A follower of 0.6.0 or
+ *   before passes it on as a leader's, so the record can be missing until all members are upgraded.</li>
  *   <li>A received time counts only if it comes from the leader that wrote the newest entry here, because another
  *   leader's clock may have been ahead.</li>
  *   <li>Wall clocks count only if no member knows the time: when a cluster begins, and after all members were down.
@@ -65,12 +66,14 @@ final class ClusterClock
     {
         nowNs = newNowNs;
         toldSinceNs = isToldNews ? nowNs : toldSinceNs;
-        final boolean isFollowing = 0 != leaderTerm;
         final boolean hasArrived = entryNs != newestNs || entryTerm != newestTerm;
+        // This node may have lost its leader in the cycle in which that leader's entries arrived.
+        final boolean isFollowing = 0 != leaderTerm || isSet && entryTerm != term;
         final boolean isEntryNews = isFollowing && 0 != entryNs && (hasArrived || !isSet);
         if (isEntryNews)
         {
-            set(hasArrived && entryTerm == leaderTerm ? entryTerm : NO_TERM, entryNs);
+            final boolean hasRunMeanwhile = NO_TERM != term && term <= entryTerm;
+            set(hasRunMeanwhile || hasArrived && entryTerm == leaderTerm ? entryTerm : NO_TERM, entryNs);
             isAfterOutage = false;
         }
         if ((isToldNews || isEntryNews) && 0 != toldNs && (0 == entryNs || toldTerm == entryTerm))

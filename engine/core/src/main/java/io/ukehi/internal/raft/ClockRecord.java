@@ -20,8 +20,8 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  * @param index    of the entry.
  * @param timeNs   cluster time of the entry.
  * @param offsetNs the time of day minus the cluster time.
- * @param outageNs if no member knew the time, as after all were down: the cluster time of the entry before. Only wall
- *                 clocks vouch for the time between the two entries. Otherwise 0.
+ * @param outageNs if the leader did not know the time, as after all members were down: the cluster time of the entry
+ *                 before. Only wall clocks vouch for the time between the two entries. Otherwise 0.
  */
 public record ClockRecord(long index, long timeNs, long offsetNs, long outageNs)
 {
@@ -66,7 +66,7 @@ public record ClockRecord(long index, long timeNs, long offsetNs, long outageNs)
         return clusterTimeNs + remainderOf(offsetNs, clusterTimeNs - timeNs);
     }
 
-    /** Whether no member knew the time before this entry. */
+    /** Whether the leader did not know the time before this entry. */
     public boolean isAfterOutage()
     {
         return 0 != outageNs;

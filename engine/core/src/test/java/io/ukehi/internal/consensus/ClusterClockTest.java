@@ -119,6 +119,29 @@ class ClusterClockTest
         assertTrue(clock.isAfterOutage);
     }
 
+    /** An outage would hide from the archive that a later step has corrected the wall clocks of earlier entries. */
+    @ParameterizedTest
+    @ValueSource(longs = {TERM, TERM - 1})
+    void shouldRecordNoOutageWhenARunningFollowerCatchesUpFromTheNextLeader(final long termBefore)
+    {
+        clock.onCycle(0, termBefore, termBefore, NOON - SECOND);
+        clock.onTold(TERM + 1, NOON, true);
+        clock.onCycle(SECOND, TERM + 1, TERM, NOON);
+
+        assertEquals(NOON, clock.stamp(TERM + 2, NOON, NOON));
+        assertFalse(clock.isAfterOutage);
+    }
+
+    /** Otherwise the leases in the other leader's entries would end an hour early. */
+    @Test
+    void shouldGiveUpItsOwnTimeWhenItLosesALeaderInTheCycleThatBroughtItsEntries()
+    {
+        clock.onCycle(0, NO_LEADER, TERM, clock.stamp(TERM, NOON + HOUR, NOON - SECOND));
+        clock.onCycle(SECOND, NO_LEADER, TERM + 1, NOON);
+
+        assertEquals(NOON, clock.stamp(TERM + 2, NOON + HOUR, NOON));
+    }
+
     @Test
     void shouldPreferTheTimeOfAnotherNodeToThatOfAnOldEntry()
     {
