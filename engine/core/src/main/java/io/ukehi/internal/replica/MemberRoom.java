@@ -64,6 +64,8 @@ public final class MemberRoom implements LimitUse
     private long lookedNs;
     private boolean wasKnown;
     private boolean hasLooked;
+    /** Whether this run has measured the space, or has found that the storage does not report it. */
+    private boolean isSpaceChecked;
 
     MemberRoom(
         final RaftConfig config,
@@ -94,6 +96,17 @@ public final class MemberRoom implements LimitUse
         snapshots.retention.plannedSpace = plan.diskLength;
         snapshots.retention.groups = plan.groups;
         SharedLimit.ALL.forEach(limit -> limit.setCapacity(config, plan.planned.of(limit)));
+        SharedLimit.KEYS.setCapacity(config, keysCapacity());
+    }
+
+    /**
+     * A restarted member lets the limit rise only after it has checked its space, because its plan ignores other files.
+     * Keys could outgrow its disk meanwhile, and the limit would then not fall again.
+     */
+    private long keysCapacity()
+    {
+        final Configuration agreed = raft.configuration();
+        return Math.min(keysByPlan, isSpaceChecked || !agreed.keys().areSet() ? keysBySpace : agreed.keys().limit());
     }
 
     /** Called before the member tells the others that it is up to date, because a leader then trusts its capacities. */
@@ -116,7 +129,7 @@ public final class MemberRoom implements LimitUse
             // The others go on without this member, so its full disk must not make them refuse keys. But with more
             // keys than its disk has ever had room for, it could not catch up again.
             keysBySpace = mostKeysBySpace;
-            SharedLimit.KEYS.setCapacity(config, Math.min(keysByPlan, keysBySpace));
+            SharedLimit.KEYS.setCapacity(config, keysCapacity());
         }
         wasKnown = isKnown;
     }
@@ -125,7 +138,7 @@ public final class MemberRoom implements LimitUse
     private void followSpaceAsLearner()
     {
         followSpace(snapshots.retention.bestSpace());
-        final long capacity = Math.min(keysByPlan, keysBySpace);
+        final long capacity = keysCapacity();
         if (capacity != SharedLimit.KEYS.capacityOf(config))
         {
             SharedLimit.KEYS.setCapacity(config, capacity);
@@ -141,6 +154,7 @@ public final class MemberRoom implements LimitUse
             longestSnapshot = Math.max(longestSnapshot, Room.snapshotLengthFor(space, segmentLength));
             // A learner cannot wait for a whole period, because the leader promotes it by its first capacities.
             followSpace(isPeriodOver || !raft.configuration().isVoter(config.nodeId) ? space : 0);
+            isSpaceChecked |= isPeriodOver && Long.MAX_VALUE == snapshots.retention.freeLength;
         }
         final Configuration agreed = raft.configuration();
         for (int i = 0; i < SharedLimit.ALL.size(); i++)
@@ -168,7 +182,7 @@ public final class MemberRoom implements LimitUse
             return Math.max(limit.capacityOf(config), offered);
         }
         keysByPlan = Math.max(keysByPlan, offered);
-        return Math.min(keysByPlan, keysBySpace);
+        return keysCapacity();
     }
 
     /** Each change costs an entry, so the capacity keeps a distance from what fits. */
@@ -189,6 +203,7 @@ public final class MemberRoom implements LimitUse
             // A space that holds all of keysByPlan still sets a bound, because keysByPlan may rise at any look.
             keysBySpace = fitting / 8 * 7 >= keysByPlan ? fitting / 8 * 7 : Math.min(keysBySpace, fitting);
             mostKeysBySpace = Math.max(mostKeysBySpace, keysBySpace);
+            isSpaceChecked = true;
         }
     }
 

@@ -21,6 +21,8 @@ final class SizeMutants
             of("the state's limit ignores the disk", 135, "replica/Room",
                 "Math.min(state, rest - fittingKeys)", "state"),
             of("the keys' limit ignores other files", 135, "replica/MemberRoom", "if (space > 0)", "if (false)"),
+            of("a restart raises the keys' limit", 135, "replica/MemberRoom",
+                "isSpaceChecked || !agreed", "true || !agreed"),
             of("a snapshot's length leaves out the keys", 136, "replica/SnapshotLength",
                 "engineLength = keysLength + ", "engineLength = "),
             of("the log takes the snapshot's room", 136, "log/SpareSegments", "free >= leastReserved &&", "false &&"),

@@ -89,7 +89,12 @@ final class SizedMember extends SteppedMember
         final long state = agreed.stateLimit() / 16 * 15;
         final long keys = agreed.keys().limit() / 16 * 15;
         return state <= stateMemory && keys <= keyMemory &&
-            2 * Math.max(keys, world.areDisksShared ? 0 : state * world.writtenPercent / 100) <= diskLength;
+            hasDiskFor(Math.max(keys, world.areDisksShared ? 0 : state * world.writtenPercent / 100));
+    }
+
+    boolean hasDiskFor(final long snapshotLength)
+    {
+        return 2 * snapshotLength <= diskLength;
     }
 
     boolean hasAmpleRoomFor(final Replica other)

@@ -14,6 +14,7 @@ import java.util.List;
  * <ul>
  *   <li>Each agreed limit fits each voter's memory and disk, or that voter says that it is too small.</li>
  *   <li>A member becomes a voter only if the limits fit it, and does become one if the use fits it.</li>
+ *   <li>The keys' limit does not rise beyond a voter's disk, even while that voter restarts.</li>
  *   <li>No limit falls below a use that fits all members.</li>
  *   <li>A member starts on a full disk. When the keys have expired and other programs have freed what they took, all
  *   members take commands again, without an operator.</li>
@@ -217,6 +218,11 @@ public final class Sizes extends SteppedCluster<SizedMember>
                 "no limit falls below a use that fits", leader);
             members.stream().filter(member -> now.isVoter(member.id) && !agreed.isVoter(member.id)).forEach(
                 member -> check(member.holds(now), "a member becomes a voter only if the limits fit it", member));
+            if (agreed.keys().areSet() && now.keys().limit() > agreed.keys().limit())
+            {
+                members.stream().filter(member -> now.isVoter(member.id)).forEach(member ->
+                    check(member.hasDiskFor(now.keys().limit()), "a rising limit for keys fits each disk", member));
+            }
         }
         agreed = now;
     }
