@@ -24,6 +24,7 @@ class RareSeedsTest
         "DISASTERS, 82001717, a member that is restored late makes the serving cluster skip terms",
         "DISASTERS, 270417487969281, the first leader after an outage is replaced before it has sent an entry",
         "PROCEDURES, 246228572119889, a late introduction names the run of a member's former directory",
+        "PROCEDURES, 71282491844060, the files that three starts have set aside fill a tight disk",
         "SIZES, 73007194, spare segments take the room of a snapshot from the leader",
         "SIZES, 75002716, a burst of keys is in flight when a member with a small default has caught up",
         "SIZES, 76001278, only a follower's own snapshot can make room for that of the leader",

@@ -102,8 +102,13 @@ final class ProcedureOperator
             member.skipped = "";
             member.build = build;
             member.mayDiffer &= member.replica.snapshotIndex() < acceptedIndex;
-            Stream.of(member.disk.list()).filter(name -> name.startsWith("damaged-")).forEach(member.disk::lose);
+            moveDamagedFilesAway(member);
         }
+    }
+
+    private static void moveDamagedFilesAway(final ProcedureMember member)
+    {
+        Stream.of(member.disk.list()).filter(name -> name.startsWith("damaged-")).forEach(member.disk::lose);
     }
 
     private void letRun()
@@ -340,6 +345,12 @@ final class ProcedureOperator
     /** The cluster must not depend on the vote of a member that is about to stop. */
     void onStep()
     {
+        if (world.steps - world.faults.lastStormStep == Procedures.PATIENCE_STEPS / 2)
+        {
+            // No member deletes the files that it has set aside, so the manual tells the operator to move them.
+            world.members.stream().filter(member -> null != member.replica && member.log.isFull())
+                .forEach(ProcedureOperator::moveDamagedFilesAway);
+        }
         final ProcedureMember leader = null == newcomer ? null : world.leader();
         if (null == leader || leader.replica.raft().configurationIndex() <= askedIndex)
         {
