@@ -126,6 +126,7 @@ final class KeyedProgram extends MortalProgram
     {
         final SimNode leader = world.leader();
         return null != leader && SenderNames.fillMemory(leader.replica().sessions()) &&
+            leader.replica().sessions().memory().isCrowded() &&
             leader.replica().sessions().count() >= settings.sessionLimits.sessionLimit();
     }
 }
