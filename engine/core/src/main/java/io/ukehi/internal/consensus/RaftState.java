@@ -396,9 +396,10 @@ final class RaftState
         {
             cluster.onLittleReplyMemory(config.replyCapacity, limits.replyLimit());
         }
-        if (isNewExcess(before.keys().limit(), limits.keys().limit(), 0, config.keys.limit()))
+        final long keyCapacity = Math.max(config.keys.limit(), config.uncheckedKeyCapacity);
+        if (isNewExcess(before.keys().limit(), limits.keys().limit(), 0, keyCapacity))
         {
-            cluster.onLittleKeyMemory(config.keys.limit(), limits.keys().limit());
+            cluster.onLittleKeyMemory(keyCapacity, limits.keys().limit());
         }
     }
 

@@ -64,8 +64,6 @@ public final class MemberRoom implements LimitUse
     private long lookedNs;
     private boolean wasKnown;
     private boolean hasLooked;
-    /** Whether this run has measured the space, or has found that the storage does not report it. */
-    private boolean isSpaceChecked;
 
     MemberRoom(
         final RaftConfig config,
@@ -90,6 +88,7 @@ public final class MemberRoom implements LimitUse
     {
         plan = ofMachine;
         keysByPlan = plan.planned.keys();
+        config.uncheckedKeyCapacity = keysByPlan;
         mostKeysBySpace = raft.configuration().keys().limit();
         longestSnapshot = plan.snapshotLength;
         snapshots.reserve.ofAllGroups = plan.reserved;
@@ -101,11 +100,13 @@ public final class MemberRoom implements LimitUse
 
     /**
      * A restarted member lets the limit rise only after it has checked its space, because its plan ignores other files.
-     * Keys could outgrow its disk meanwhile, and the limit would then not fall again.
+     * Keys could outgrow its disk meanwhile, and the limit would then not fall again. So a member that starts on a
+     * full disk holds the limit where it is, until it gets space or is removed.
      */
     private long keysCapacity()
     {
         final Configuration agreed = raft.configuration();
+        final boolean isSpaceChecked = 0 == config.uncheckedKeyCapacity;
         return Math.min(keysByPlan, isSpaceChecked || !agreed.keys().areSet() ? keysBySpace : agreed.keys().limit());
     }
 
@@ -154,7 +155,13 @@ public final class MemberRoom implements LimitUse
             longestSnapshot = Math.max(longestSnapshot, Room.snapshotLengthFor(space, segmentLength));
             // A learner cannot wait for a whole period, because the leader promotes it by its first capacities.
             followSpace(isPeriodOver || !raft.configuration().isVoter(config.nodeId) ? space : 0);
-            isSpaceChecked |= isPeriodOver && Long.MAX_VALUE == snapshots.retention.freeLength;
+            // Frequent snapshots allow no exact measurement, but the free bytes alone may hold all planned keys.
+            final long freeShare = snapshots.retention.freeLength / plan.groups;
+            if (isPeriodOver &&
+                leftFor(SharedLimit.KEYS, Room.snapshotLengthFor(freeShare, segmentLength)) >= keysByPlan)
+            {
+                config.uncheckedKeyCapacity = 0;
+            }
         }
         final Configuration agreed = raft.configuration();
         for (int i = 0; i < SharedLimit.ALL.size(); i++)
@@ -203,7 +210,7 @@ public final class MemberRoom implements LimitUse
             // A space that holds all of keysByPlan still sets a bound, because keysByPlan may rise at any look.
             keysBySpace = fitting / 8 * 7 >= keysByPlan ? fitting / 8 * 7 : Math.min(keysBySpace, fitting);
             mostKeysBySpace = Math.max(mostKeysBySpace, keysBySpace);
-            isSpaceChecked = true;
+            config.uncheckedKeyCapacity = 0;
         }
     }
 

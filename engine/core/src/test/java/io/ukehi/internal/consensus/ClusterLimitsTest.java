@@ -291,6 +291,17 @@ class ClusterLimitsTest
     }
 
     @Test
+    void shouldJudgeAMemberByItsPlanForKeysUntilItHasCheckedItsSpace()
+    {
+        solo.config.keys = new KeyTerms(100, 1000);
+        solo.config.uncheckedKeyCapacity = 299;
+        solo.config.configuration =
+            Configuration.ofVoters(1, 2, 3).withIdentity(IDENTITY).withKeys(new KeyTerms(300, 1000));
+        solo.holding(1).start(new InMemoryCluster());
+        assertEquals(List.of("room for 299 of 300 bytes of keys"), solo.operator.heard);
+    }
+
+    @Test
     void shouldReportMembersThatTakeCommandsOfOtherLengthsOnce()
     {
         solo.config.runId = 77;

@@ -82,6 +82,12 @@ public final class RecordingOperator implements ClusterListener
     }
 
     @Override
+    public void onLittleKeyMemory(final long capacity, final long keyLimit)
+    {
+        heard.add("room for " + capacity + " of " + keyLimit + " bytes of keys");
+    }
+
+    @Override
     public void onVotersAwaited(final int[] ids, final long timeoutNs)
     {
         heard.add("witnesses " + Arrays.toString(ids) + " for " + timeoutNs);
