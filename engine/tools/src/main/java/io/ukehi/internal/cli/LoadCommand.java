@@ -99,7 +99,7 @@ final class LoadCommand implements Callable<Integer>
     private final List<LoadClient> loads = new ArrayList<>();
 
     @Override
-    public Integer call() throws IOException
+    public Integer call() throws IOException, InterruptedException
     {
         run.require(keyCount >= 1 && keyCount <= LoadKeys.MAX_COUNT, "--keys must be 1 to " + LoadKeys.MAX_COUNT);
         run.require(null == reads || Measure.READS == measure, "--consistency needs --measure reads");
@@ -184,7 +184,7 @@ final class LoadCommand implements Callable<Integer>
         }
     }
 
-    private boolean measure(final String identity, final StopSignal stop) throws IOException
+    private boolean measure(final String identity, final StopSignal stop) throws IOException, InterruptedException
     {
         if (isStore)
         {
@@ -205,6 +205,7 @@ final class LoadCommand implements Callable<Integer>
             }
             final String system = 1 == loads.size() ? "ukehi" : "ukehi, " + loads.size() + " groups";
             isGood = run.run(LoadGroups.of(loads), system, identity, operation(), stop);
+            run.awaitOtherClients(stop);
         }
         finally
         {

@@ -21,14 +21,17 @@ import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiGroups;
 import io.ukehi.raft.ReadConsistency;
 import io.ukehi.statemachine.CommandHeader;
+import io.ukehi.statemachine.ForwardingStateMachine;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.StateMachine;
 import io.ukehi.tap.LogSubscriber;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -123,6 +126,30 @@ class LoadCommandTest
             assertEquals("reads".equals(measure), entryCount() - entries < 100, "only reads add no entries");
             assertEquals(before, run(0, "scan"), measure);
         }
+    }
+
+    @Tag("long")
+    @Test
+    void shouldLetOtherClientsFinishBeforeItRemovesItsKeys()
+    {
+        final List<Long> timesNs = new CopyOnWriteArrayList<>();
+        start(1, () -> new ForwardingStateMachine(new KvStateMachine())
+        {
+            @Override
+            public void onCommand(
+                final CommandHeader header, final DirectBuffer bytes, final int at, final int length, final Reply reply)
+            {
+                timesNs.add(System.nanoTime());
+                super.onCommand(header, bytes, at, length, reply);
+            }
+        });
+        run(0, "put a 1");
+
+        run(0, "load --store --keys 1 --rate 20 --duration 1 --at " + (Instant.now().getEpochSecond() + 8) +
+            " --save " + directory.resolve("result"));
+
+        final long deletionNs = timesNs.removeLast();
+        assertTrue(deletionNs - timesNs.getLast() >= SECONDS.toNanos(1));
     }
 
     @Tag("long")

@@ -35,6 +35,8 @@ public final class LoadRun
     private static final int WARM_UP_DEFAULT_S = 10;
     /** A later time is more likely a mistake, such as another time zone. */
     private static final Duration LONGEST_WAIT = Duration.ofMinutes(10);
+    /** Clients with the same {@code --at} begin and end some tenths of a second apart, because their JVMs are cold. */
+    private static final long SPREAD_MS = 1_000;
 
     @Option(
         names = "--outstanding",
@@ -197,5 +199,17 @@ public final class LoadRun
             result.perSecond(), result.unanswered(), result.machine().stillShare(), result.histogram(),
             monitor.timeline(result.durationNs()))));
         return !monitor.isSilent() && 0 == result.unanswered() && result.histogram().getTotalCount() > 0;
+    }
+
+    /**
+     * Gives the other clients with the same {@code --at} a second to finish. Further commands would raise their
+     * latency, and would make a report conclude from the log that the loads did not run together.
+     */
+    public void awaitOtherClients(final StopSignal stop) throws InterruptedException
+    {
+        if (null != at)
+        {
+            stop.await(SPREAD_MS);
+        }
     }
 }
