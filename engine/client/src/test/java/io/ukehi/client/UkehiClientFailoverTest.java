@@ -2,6 +2,7 @@ package io.ukehi.client;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.codecs.client.ReplyCode;
@@ -237,6 +238,29 @@ class UkehiClientFailoverTest extends FakeClusterTest
         assertEquals(askedBefore, cluster.node(3).connectCount);
         cluster.await(client, ends, "the reply", () -> ends.has(id));
         assertEquals(List.of(id), cluster.node(3).commands);
+    }
+
+    /** The Connect may have reached another cluster that has taken the address since the announcement was sent. */
+    @Test
+    void shouldWaitForTheAnswerToItsConnectWhenTheLeaderAnnouncesItselfMeanwhile()
+    {
+        final UkehiClient client = cluster.connect(watchful().keepAliveTimeoutNs(MILLISECONDS.toNanos(60_000)));
+        awaitStandby(client);
+        final FakeNode next = cluster.node(3);
+        next.connectsToIgnore = Integer.MAX_VALUE;
+        cluster.node(2).follow(3, 6);
+        cluster.node(2).redirect();
+        cluster.await(client, ends, "a Connect", () -> next.connectsToIgnore < Integer.MAX_VALUE);
+
+        next.lead(7);
+        next.redirect();
+        cluster.await(client, ends, "the announcement", () -> 7 == client.term());
+        assertFalse(client.core.leader().isFound());
+
+        next.connectsToIgnore = 0;
+        next.lead(8);
+        next.redirect();
+        awaitLeader(client, 3);
     }
 
     @Test

@@ -299,7 +299,8 @@ public final class LeaderLink
         {
             return false;
         }
-        if (from == likely && finder.onProclaimed(from.index, term))
+        // An unanswered Connect may have reached another process at this address, which would accept the requests.
+        if (from == likely && !from.isConnecting && finder.onProclaimed(from.index, term))
         {
             onFound(from, term, nowNs);
             return true;

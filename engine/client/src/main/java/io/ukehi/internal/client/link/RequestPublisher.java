@@ -163,14 +163,15 @@ public final class RequestPublisher
             return false;
         }
         to.wasAsked = true;
-        to.isConnecting = true;
         connect.wrapAndApplyHeader(buffer, 0, header)
             .correlationId(Members.correlationId(to, number))
             .responseStreamId(transport.port().responseStreamId(to.endpoint))
             .endpointCount(endpointCount)
             .takesParts((short)1)
             .responseChannel(channel);
-        return send(to, connect.limit()) > 0;
+        final boolean isSent = send(to, connect.limit()) > 0;
+        to.isConnecting |= isSent;
+        return isSent;
     }
 
     public boolean status(final Member to)
