@@ -77,6 +77,7 @@ final class PendingReads
     private final OneToOneRingBuffer arrived;
     private final ControlledMessageHandler onWaiting = this::onWaiting;
     private final ControlledMessageHandler onArrived = this::onArrived;
+    private final ControlledMessageHandler onOldest = this::onOldest;
     private final MessageHandler onOverdue = this::onOverdue;
     private final long[] verdictTickets = new long[MAX_VERDICTS];
     private final long[] verdictIndexes = new long[MAX_VERDICTS];
@@ -305,7 +306,7 @@ final class PendingReads
         return workCount;
     }
 
-    /** Rejects the queries that have waited too long. Returns work done. */
+    /** Rejects the queries that have waited too long, and the oldest ones that were given up. Returns work done. */
     int doTimeouts(final long nowNs)
     {
         slowAnswers.doTimeouts(nowNs);
@@ -317,7 +318,23 @@ final class PendingReads
             sweptTo = waiting.producerPosition();
             sweptNs = nowNs;
         }
-        return rejectTo(overdueTo, waiting);
+        return rejectTo(overdueTo, waiting) + waiting.controlledRead(onOldest, limit);
+    }
+
+    /**
+     * A query that was given up need not wait for a verdict or for entries. It would use up its client's share of
+     * queries, and the member would then read none of the client's further cancellations.
+     */
+    private ControlledMessageHandler.Action onOldest(
+        final int type, final MutableDirectBuffer buffer, final int offset, final int length)
+    {
+        final long clientId = buffer.getLong(offset + CLIENT_OFFSET);
+        if (listener.isAnswerWanted(clientId, buffer.getLong(offset + CORRELATION_OFFSET)))
+        {
+            return ControlledMessageHandler.Action.ABORT;
+        }
+        reject(buffer, offset, QueryCode.REJECTED_BACK_PRESSURED);
+        return ControlledMessageHandler.Action.CONTINUE;
     }
 
     /** In place of {@link #doWork()} while a snapshot is loaded, which may take long. Returns work done. */

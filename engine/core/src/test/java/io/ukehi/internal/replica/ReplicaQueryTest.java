@@ -30,6 +30,8 @@ import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Queries at one replica: which state answers, and when. Time stands still until a cycle moves it. */
 class ReplicaQueryTest
@@ -43,6 +45,7 @@ class ReplicaQueryTest
     private final RecordingSender sender = new RecordingSender(1);
     private final RaftConfig config = new RaftConfig(1, 1, 2, 3);
     private final List<String> ends = new ArrayList<>();
+    private final List<Long> givenUpIds = new ArrayList<>();
     private StateMachine machine = new Counting();
     private int readQueueLength = 64 * 1024;
     private long nowNs;
@@ -86,6 +89,12 @@ class ReplicaQueryTest
         {
             ends.add(QueryCode.ANSWERED == code ?
                 reply.getStringWithoutLengthAscii(offset, length) + "@" + index : correlationId + " " + code);
+        }
+
+        @Override
+        public boolean isAnswerWanted(final long clientId, final long correlationId)
+        {
+            return !givenUpIds.contains(correlationId);
         }
 
         @Override
@@ -425,6 +434,35 @@ class ReplicaQueryTest
         ask(Consistency.STALE);
         assertEquals(List.of(), hearLeaderFor(4));
         assertEquals(List.of("1 REJECTED_TOO_STALE", "2 REJECTED_TOO_STALE"), hearLeaderFor(6));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldEndTheOldestQueriesAtOnceWhenTheirSenderGivesThemUp(final boolean isIndexKnown)
+    {
+        start(0, 1000);
+        cycle(MS);
+        follow(1, 1);
+        ask(Consistency.FOLLOWER);
+        ask(Consistency.FOLLOWER);
+        ask(Consistency.FOLLOWER);
+        cycle(MS);
+        if (isIndexKnown)
+        {
+            answerRequest(3);
+        }
+        givenUpIds.addAll(List.of(1L, 2L));
+        cycle(MS);
+        assertEquals(List.of("1 REJECTED_BACK_PRESSURED", "2 REJECTED_BACK_PRESSURED"), ends);
+
+        ends.clear();
+        follow(3, 3);
+        if (!isIndexKnown)
+        {
+            answerRequest(3);
+        }
+        cycle(MS);
+        assertEquals(List.of("c=3@3"), ends);
     }
 
     @Test
