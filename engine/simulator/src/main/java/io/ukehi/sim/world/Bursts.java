@@ -11,7 +11,7 @@ final class Bursts
 {
     private static final int MAX_LENGTH = 200;
 
-    /** The most commands in a burst; 0 in a world without bursts. */
+    /** The most commands in a burst if the cluster is fast enough; 0 in a world without bursts. */
     final int length;
 
     private final SimRandom random;

@@ -243,7 +243,7 @@ final class FaultInjector
     /** A run is in flight only briefly, so a leader that ends at a random time hardly ever leaves a part of one. */
     void onRunAppended(final SimNode leader)
     {
-        if (settings.bursts.length > 0 && !world.isHealed() && !world.latecomers().isInFlight() &&
+        if (settings.burstLength() > 0 && !world.isHealed() && !world.latecomers().isInFlight() &&
             settings.crashWeight > 0 && 0 == random.nextInt(64))
         {
             if (random.nextBoolean())

@@ -50,7 +50,7 @@ final class FutureProgram extends AsyncUser
     void work()
     {
         subscriber.lookAfter(stepped.client);
-        for (int left = nextBurst(); left > 0 && openCount() < settings.bursts.length; left--)
+        for (int left = nextBurst(); left > 0 && openCount() < settings.burstLength(); left--)
         {
             submit(newCommandOfBurst());
         }

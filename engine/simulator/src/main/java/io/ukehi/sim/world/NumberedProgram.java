@@ -75,7 +75,7 @@ final class NumberedProgram extends AsyncUser
     @Override
     void work()
     {
-        for (int left = isReady ? nextBurst() : 0; left > 0 && openCount() < settings.bursts.length; left--)
+        for (int left = isReady ? nextBurst() : 0; left > 0 && openCount() < settings.burstLength(); left--)
         {
             submit();
         }

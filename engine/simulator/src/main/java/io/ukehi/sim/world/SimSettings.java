@@ -27,6 +27,9 @@ import java.util.stream.IntStream;
 final class SimSettings
 {
     private static final int MAX_SIZE = 7;
+    private static final int MAX_SENDERS = 3;
+    /** The time that the bursts of all users together may need: half of a client's default timeout. */
+    private static final long BURSTS_NS = 15_000 * MS;
     private static final int SNAPSHOT_CHUNK_LENGTH = 512;
     private static final int HOARDED_ENTRIES = 1_000;
     private static final int SHORT_TAIL = 4;
@@ -168,7 +171,7 @@ final class SimSettings
         orderWeight = isChanging ? random.between(1, 4) : random.nextInt(3);
         plotWeight = random.nextInt(5);
         isDamaging = !isChanging && 0 == random.nextInt(4);
-        senders = random.between(1, 3);
+        senders = random.between(1, MAX_SENDERS);
         sessionWindow = random.between(1, 6);
         absenceRate = random.rate(2, 0.2);
         sessionLimits = sessionLimits(random, senders + 1);
@@ -200,6 +203,22 @@ final class SimSettings
         hasKeys = 0 == random.nextInt(5);
         hasNames = 0 == random.nextInt(5);
         byBytes = null == snapshots || isOnRequest || random.nextInt(5) > 1 ? null : scaledPolicy(random);
+    }
+
+    /** The most commands in a burst; 0 without bursts. A slow cluster gets short bursts, or calls would time out. */
+    int burstLength()
+    {
+        return (int)Math.min(bursts.length, Math.max(4, commitsWithin(BURSTS_NS) / MAX_SENDERS));
+    }
+
+    /** About how many commands the cluster commits in a time, if its smallest limit is full in each round trip. */
+    private long commitsWithin(final long timeNs)
+    {
+        final int windowBytes = Math.min(
+            Math.min(pendingLength, maxInflightBytes),
+            Math.min(sessionLimits.inflightBytes(), sessionLimits.replyBytesLimit()));
+        final int window = Math.clamp(windowBytes / 100, 1, Math.min(pendingLimit, sessionLimits.replyLimit()));
+        return window * timeNs / (2 * farNs + minDelayNs + maxDelayNs + flushDelayNs);
     }
 
     /** The unit of the kept log is mostly far below a segment, or no member would need a snapshot in so short a run. */
@@ -401,7 +420,7 @@ final class SimSettings
             segmentLength + ", appends of " + maxAppendBytes + " x" + maxInflightMessages() + ", " + clients +
             " clients on " + keys + " keys, sessions of " + sessionLimits.timeoutNs() / MS + " ms" +
             (null == byBytes ? "" : ", snapshots by bytes") +
-            (0 == bursts.length ? "" : ", bursts of up to " + bursts.length);
+            (0 == bursts.length ? "" : ", bursts of up to " + burstLength());
     }
 
     RaftConfig raftConfig(final int id, final SimRandom ofNode)

@@ -237,12 +237,12 @@ abstract class User implements IdleStrategy
     /** How many commands the user sends at once in this turn, beyond its usual window; mostly 0. */
     final int nextBurst()
     {
-        if (0 == settings.bursts.length || Phase.FAULTS != phase || world.timeNs() < burstDueNs)
+        if (0 == settings.burstLength() || Phase.FAULTS != phase || world.timeNs() < burstDueNs)
         {
             return 0;
         }
         // Long bursts are rarer, so that the cluster mostly keeps up.
-        final int length = random.between(2, settings.bursts.length);
+        final int length = random.between(2, settings.burstLength());
         burstDueNs = world.timeNs() + random.nextLong(length * 20 * SimClock.MS);
         return length;
     }
