@@ -98,6 +98,8 @@ final class PendingReads
     /** Positions up to which queries were waiting at the last sweep, and at the one before. */
     private long sweptTo;
     private long overdueTo;
+    /** The millisecond in which {@link #rejectGivenUp} last found nothing to reject. */
+    private long foundWantedMs;
     private long freshNs;
     private boolean isFreshKnown;
     /** As {@link Replica#confirmedTicket()}. */
@@ -318,13 +320,22 @@ final class PendingReads
             sweptTo = waiting.producerPosition();
             sweptNs = nowNs;
         }
-        return rejectTo(overdueTo, waiting) + waiting.controlledRead(onOldest, limit);
+        return rejectTo(overdueTo, waiting) + rejectGivenUp(TimeUnit.NANOSECONDS.toMillis(nowNs));
     }
 
     /**
      * A query that was given up need not wait for a verdict or for entries. It would use up its client's share of
-     * queries, and the member would then read none of the client's further cancellations.
+     * queries, and the member would then read none of the client's further cancellations. That can still happen behind
+     * an older query that is wanted, because the ring frees only its oldest records.
      */
+    private int rejectGivenUp(final long nowMs)
+    {
+        // The listener boxes the id of an embedded query, so a busy duty cycle must not ask it in every cycle.
+        final int count = nowMs == foundWantedMs ? 0 : waiting.controlledRead(onOldest, limit);
+        foundWantedMs = 0 == count ? nowMs : foundWantedMs;
+        return count;
+    }
+
     private ControlledMessageHandler.Action onOldest(
         final int type, final MutableDirectBuffer buffer, final int offset, final int length)
     {

@@ -50,6 +50,7 @@ class ReplicaQueryTest
     private int readQueueLength = 64 * 1024;
     private long nowNs;
     private long lastId;
+    private int askedCount;
     private Replica replica;
 
     /** Answers a query with itself, and how many commands it has seen. */
@@ -94,6 +95,7 @@ class ReplicaQueryTest
         @Override
         public boolean isAnswerWanted(final long clientId, final long correlationId)
         {
+            askedCount++;
             return !givenUpIds.contains(correlationId);
         }
 
@@ -463,6 +465,20 @@ class ReplicaQueryTest
         }
         cycle(MS);
         assertEquals(List.of("c=3@3"), ends);
+    }
+
+    @Test
+    void shouldNotAskInEveryCycleWhetherAWaitingQueryIsWanted()
+    {
+        start(0, 1000);
+        cycle(MS);
+        follow(1, 1);
+        ask(Consistency.FOLLOWER);
+        for (int i = 0; i < 300; i++)
+        {
+            cycle(MS / 100);
+        }
+        assertEquals(3, askedCount);
     }
 
     @Test
