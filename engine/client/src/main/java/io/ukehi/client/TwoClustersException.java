@@ -8,8 +8,8 @@ package io.ukehi.client;
  * a removed member. But it sends nothing while its endpoints or the current members lead to different clusters. So take
  * a removed member out of the endpoints before another cluster uses its address. A node's own client drops removed
  * members by itself. If the address changes hands while the old leader's answer is on its way, the client may open a
- * session in the other cluster. It sends no command in that session, which expires, but an operator's request can reach
- * the other cluster in that moment.
+ * session in the other cluster. It sends no command in that session, which expires. But an operator's request can reach
+ * the other cluster in that moment, and a named sender can leave its name there.
  * <p>
  * The client takes its first identity from one of its endpoints. If they are all silent, more than half of its
  * endpoints and of the members that these have named, counted together, must answer with one identity. Otherwise
