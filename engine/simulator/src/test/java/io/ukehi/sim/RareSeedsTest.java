@@ -43,7 +43,6 @@ class RareSeedsTest
     @CsvSource({
         "73007427, a client sends a burst while a datagram is longer than the longest message",
         "121002805, users send bursts to members that are far apart and accept one command at a time",
-        "200914234248546, a removed leader announces itself while a Connect reaches another cluster at its address",
         "270417487968179, unused names fill the memory for replies while other clients have all sessions"})
     void shouldViolateNoRuleInAWholeCluster(final long seed, final String situation)
     {

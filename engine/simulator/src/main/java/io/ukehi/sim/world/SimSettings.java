@@ -27,7 +27,8 @@ import java.util.stream.IntStream;
 final class SimSettings
 {
     private static final int MAX_SIZE = 7;
-    private static final int MAX_SENDERS = 3;
+    /** The most users that send bursts: two with keys, and three with names. */
+    private static final int MAX_BURST_USERS = 5;
     /** The time that the bursts of all users together may need: half of a client's default timeout. */
     private static final long BURSTS_NS = 15_000 * MS;
     private static final int SNAPSHOT_CHUNK_LENGTH = 512;
@@ -171,7 +172,7 @@ final class SimSettings
         orderWeight = isChanging ? random.between(1, 4) : random.nextInt(3);
         plotWeight = random.nextInt(5);
         isDamaging = !isChanging && 0 == random.nextInt(4);
-        senders = random.between(1, MAX_SENDERS);
+        senders = random.between(1, 3);
         sessionWindow = random.between(1, 6);
         absenceRate = random.rate(2, 0.2);
         sessionLimits = sessionLimits(random, senders + 1);
@@ -208,7 +209,7 @@ final class SimSettings
     /** The most commands in a burst; 0 without bursts. A slow cluster gets short bursts, or calls would time out. */
     int burstLength()
     {
-        return (int)Math.min(bursts.length, Math.max(4, commitsWithin(BURSTS_NS) / MAX_SENDERS));
+        return (int)Math.min(bursts.length, Math.max(4, commitsWithin(BURSTS_NS) / MAX_BURST_USERS));
     }
 
     /** About how many commands the cluster commits in a time, if its smallest limit is full in each round trip. */
