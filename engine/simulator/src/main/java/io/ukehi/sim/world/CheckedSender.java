@@ -132,8 +132,12 @@ final class CheckedSender implements PeerSender
                 require(SnapshotStatus.INSTALLED != message.snapshotStatus ||
                     node.raft().commitIndex() >= message.index,
                     "what is called installed is committed here", message.index);
-                offerTerm = message.term;
-                offerAttempt = message.attempt;
+                // The network may deliver an earlier offer after a later one.
+                if (!hasAnswered(message.term, message.attempt))
+                {
+                    offerTerm = message.term;
+                    offerAttempt = message.attempt;
+                }
                 offerIndex = message.index;
                 node.world().latecomers().onAnswered(node, offerIndex);
             }
