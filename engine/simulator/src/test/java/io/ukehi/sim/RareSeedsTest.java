@@ -26,6 +26,7 @@ class RareSeedsTest
         "OVERLOADS, 121000690, cancelled queries fill a client's share at a follower that is slow to apply",
         "PROCEDURES, 246228572119889, a late introduction names the run of a member's former directory",
         "PROCEDURES, 71282491844060, the files that three starts have set aside fill a tight disk",
+        "REBOOTS, 82818612763280, a leader skips snapshots by the state's stated size but not by their length",
         "SIZES, 73007194, spare segments take the room of a snapshot from the leader",
         "SIZES, 75002716, a burst of keys is in flight when a member with a small default has caught up",
         "SIZES, 76001278, only a follower's own snapshot can make room for that of the leader",

@@ -31,13 +31,14 @@ class SnapshotScheduleTest
         final List<Long> taken = new ArrayList<>();
         /** Cluster time from one entry to the next. */
         long entryNs;
-        boolean isSkippedByLeader;
+        /** A leader skips longer snapshots. */
+        long skippedAbove = Long.MAX_VALUE;
         private final long length;
         private SnapshotManifest newest;
 
         Member(final SnapshotPolicy policy, final long length)
         {
-            this.schedule = new SnapshotSchedule(policy, ignored -> isSkippedByLeader);
+            this.schedule = new SnapshotSchedule(policy, bytes -> bytes > skippedAbove);
             schedule.stateLength = length;
             this.length = length;
         }
@@ -150,9 +151,19 @@ class SnapshotScheduleTest
     void shouldWaitForTheLeastLogUnlessALeaderSkipsSnapshots(final boolean isSkipped, final int count)
     {
         final Member member = new Member(POLICY.sparing(15_000), 1_000);
-        member.isSkippedByLeader = isSkipped;
+        member.skippedAbove = isSkipped ? 0 : Long.MAX_VALUE;
         member.applyTo(1_600);
         assertEquals(count, member.taken.size());
+    }
+
+    @Test
+    void shouldKeepToCommonIndexesWhenOnlyTheStatedSizeMakesALeaderSkipSnapshots()
+    {
+        final Member member = new Member(POLICY.amortized(100, Long.MAX_VALUE).sparing(15_000), CHUNK_LENGTH);
+        member.schedule.stateLength = CHUNK_LENGTH + 1;
+        member.skippedAbove = CHUNK_LENGTH;
+        member.applyTo(450);
+        assertEquals(List.of(100L, 200L, 300L, 400L), member.taken);
     }
 
     @Test
@@ -288,7 +299,7 @@ class SnapshotScheduleTest
             SnapshotPolicy.BY_HAND.withEntries(entries).keeping(0, 0).withSliceLength(1000).amortized(
                 100, Long.MAX_VALUE).sparing(4_000);
         final Member member = new Member(policy, 500);
-        member.isSkippedByLeader = true;
+        member.skippedAbove = 0;
         final SkippedSnapshots skipped = new SkippedSnapshots(policy);
         for (long index = 1; index <= 1_000; index++)
         {
