@@ -87,7 +87,7 @@ public class ClientCodecBenchmark
         }
     }
 
-    /** Checks and decodes a message of commands. */
+    /** Checks and decodes a message of commands, and accepts each run as a whole, as a leader does. */
     @Benchmark
     public long decodeCommands()
     {
@@ -95,8 +95,9 @@ public class ClientCodecBenchmark
         long total = 0;
         while (adapter.nextCommand())
         {
+            request.handledCount = request.run.count();
             total += request.clientId + request.correlationId + request.buffer.getLong(request.offset) +
-                request.length;
+                request.run.lengthBefore(request.handledCount);
         }
         return total;
     }
