@@ -317,10 +317,10 @@ final class SnapshotSchedule
     {
         final double bytesOfWait =
             (double)bytes * SnapshotPolicy.MIN_LOG_WAIT_NS / Math.max(1, clusterTimeNs - newest.clusterTimeNs());
-        // This must agree with intervalBytes(), or each snapshot would be overdue before its common index. Members that
-        // disagree about stateLength still meet, because their strides are powers of two.
-        final boolean isSkipped = isSkippedByLeader.test(Math.max(stateLength, newest.contentLength()));
-        final long least = isSkipped ? 0 : Math.min(policy.minLogBytes(), (long)bytesOfWait);
+        // The stated size may shorten intervalBytes(), and a snapshot must not be overdue before its common index.
+        final long usualLeast = Math.min(Math.min(policy.minLogBytes(), intervalBytes()), (long)bytesOfWait);
+        // A leader that skips several snapshots would keep as many times the least log.
+        final long least = isSkippedByLeader.test(newest.contentLength()) ? 0 : usualLeast;
         return Math.min(Math.max(least, newest.contentLength() / 100 * policy.logPercent()), policy.maxLogBytes());
     }
 

@@ -156,14 +156,17 @@ class SnapshotScheduleTest
         assertEquals(count, member.taken.size());
     }
 
-    @Test
-    void shouldKeepToCommonIndexesWhenOnlyTheStatedSizeMakesALeaderSkipSnapshots()
+    @ParameterizedTest
+    @CsvSource({"513, 100, 32", "51200, 1600, 3"})
+    void shouldKeepToCommonIndexesWhenOnlyTheStatedSizeMakesALeaderSkipSnapshots(
+        final long statedSize, final long step, final int count)
     {
         final Member member = new Member(POLICY.amortized(100, Long.MAX_VALUE).sparing(15_000), CHUNK_LENGTH);
-        member.schedule.stateLength = CHUNK_LENGTH + 1;
+        member.schedule.stateLength = statedSize;
         member.skippedAbove = CHUNK_LENGTH;
-        member.applyTo(450);
-        assertEquals(List.of(100L, 200L, 300L, 400L), member.taken);
+        member.applyTo(3_200);
+        assertEquals(count, member.taken.size());
+        assertTrue(member.taken.stream().skip(1).allMatch(index -> 0 == index % step), member.taken.toString());
     }
 
     @Test
