@@ -21,6 +21,7 @@ final class CheckedSender implements PeerSender
     /** Of the offers of snapshots that the node has answered, the latest. */
     private long offerTerm;
     private long offerAttempt;
+    /** The index of the offer that the node has answered last, which may be an earlier one. */
     private long offerIndex;
 
     CheckedSender(final SimNode node, final PeerSender next)
@@ -132,7 +133,7 @@ final class CheckedSender implements PeerSender
                 require(SnapshotStatus.INSTALLED != message.snapshotStatus ||
                     node.raft().commitIndex() >= message.index,
                     "what is called installed is committed here", message.index);
-                // The network may deliver an earlier offer after a later one.
+                // A node that has restarted also answers an earlier offer that the network has delayed.
                 if (!hasAnswered(message.term, message.attempt))
                 {
                     offerTerm = message.term;
