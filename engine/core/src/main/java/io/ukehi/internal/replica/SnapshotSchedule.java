@@ -23,7 +23,8 @@ import java.util.function.LongPredicate;
  * and the cluster time of the log's entries, and the length of the last snapshot, which are the same on all members.
  * The distance between two snapshots is {@link SnapshotPolicy#entries()} times a power of two, counted from the log's
  * beginning. So members that took different snapshots, because one was down or still writing, soon have common ones
- * again. Long entries would fill the disk before such an index, and then a shorter step applies.
+ * again. The state's stated size may shorten the distance. Members that state different sizes then meet at the longer
+ * distance. Long entries would fill the disk before such an index, and then a shorter step applies.
  * <p>
  * A small state also waits for a least amount of log or of time, because a busy log grows by 10,000 entries many times
  * a second. That time is cluster time, since a time that each member measures would give no common indexes. The price

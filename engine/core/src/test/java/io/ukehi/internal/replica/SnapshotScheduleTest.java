@@ -157,7 +157,7 @@ class SnapshotScheduleTest
     }
 
     @ParameterizedTest
-    @CsvSource({"513, 100, 32", "51200, 1600, 3"})
+    @CsvSource({"513, 100, 32", "3000, 400, 9", "51200, 1600, 3"})
     void shouldKeepToCommonIndexesWhenOnlyTheStatedSizeMakesALeaderSkipSnapshots(
         final long statedSize, final long step, final int count)
     {
