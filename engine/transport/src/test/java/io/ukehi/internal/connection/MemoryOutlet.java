@@ -13,7 +13,7 @@ public class MemoryOutlet implements Outlet
     }
 
     int payloadLength = 1_000;
-    int capacity = Integer.MAX_VALUE;
+    public int capacity = Integer.MAX_VALUE;
     public boolean isConnected = true;
     boolean isClosed;
     private final ArrayDeque<Fragment> fragments = new ArrayDeque<>();
