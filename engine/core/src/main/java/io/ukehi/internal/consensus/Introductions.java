@@ -140,6 +140,7 @@ final class Introductions
         peer.lowestRulesVersion = introduction.lowestRulesVersion;
         peer.priority = introduction.priority;
         peer.isDiskFull = introduction.isDiskFull;
+        peer.snapshotRoom = introduction.snapshotRoom;
         peer.isDiskSlow = introduction.isDiskSlow;
         peer.isOccupied = introduction.isOccupied;
         if (!introduction.isClaimed && !introduction.isAt(peer.address))
@@ -225,6 +226,12 @@ final class Introductions
             isOccupied |= state.membership.isVoter(i) && (state.isPresent(peer) ? peer.isOccupied : isAbsenceCounted);
         }
         return isOccupied;
+    }
+
+    /** As {@link SnapshotControl#room}. */
+    void snapshotRoom(final long length)
+    {
+        own.snapshotRoom = length;
     }
 
     /** Tells all peers of a change now. */

@@ -60,6 +60,7 @@ final class Peer
     /** The peer's priority as a leader; less than any priority until it is known. */
     int priority = -1;
     boolean isDiskFull;
+    long snapshotRoom;
     boolean isDiskSlow;
     boolean isOccupied;
     String address = "";

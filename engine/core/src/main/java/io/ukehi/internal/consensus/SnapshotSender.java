@@ -8,8 +8,8 @@ import io.ukehi.internal.raft.SnapshotStatus;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * Sends a snapshot to a peer that has fallen behind the beginning of the log (Raft section 7), for one term of
- * leadership.
+ * Sends a snapshot to a peer that has fallen behind the beginning of the log (Raft section 7) or has no room
+ * for its entries, for one term of leadership.
  * <p>
  * The leader <b>offers</b> the snapshot until the peer names the first chunk that it needs. Then chunks follow one
  * another, limited by a window, by the peer's free space and by a transfer rate. The peer asks again for a lost chunk.

@@ -69,6 +69,11 @@ public final class Introduction
     public boolean isNew;
     /** Whether the sender's disk has no room for more entries. */
     public boolean isDiskFull;
+    /**
+     * If that disk has no room for a snapshot of the sender's state either: the longest snapshot that the sender wants
+     * from the leader, in bytes. Otherwise 0.
+     */
+    public long snapshotRoom;
     /** Whether the sender's disk has been slow for so long that it should not lead. */
     public boolean isDiskSlow;
     /** Whether the sender writes a long snapshot or catches up, so that the others should write none. */

@@ -12,6 +12,15 @@ public interface SnapshotSource
     /** Opens the newest durable snapshot for one peer; null if there is none, or no room for a reader just now. */
     Stream open();
 
+    /**
+     * Whether the newest snapshot fits a peer's full disk, and has entries that the peer lacks. If only a snapshot of
+     * the present state would, the call asks for one.
+     *
+     * @param room      greatest length of the snapshot, in bytes.
+     * @param fromIndex first entry that the peer lacks.
+     */
+    boolean askForFitting(long room, long fromIndex);
+
     /** Whether a much shorter snapshot can take the place of one that a peer has declined. */
     enum Shorter
     {

@@ -26,24 +26,31 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
     private final RaftLog log;
     private final ReplicaSnapshots snapshots;
     private final Retention retention;
+    private final SnapshotLength nextLength;
     private ManifestOffer current;
     private SnapshotOutput output;
     private boolean isFinishing;
     private boolean isDurable;
     private boolean wasFull;
     private boolean isShorterWanted;
+    private boolean isFittingWanted;
     /** The end of the log when the transfer began. */
     private long begunIndex;
     private int seenChunk = -1;
     private long progressNs;
 
     SnapshotExchange(
-        final SnapshotStore store, final RaftLog log, final ReplicaSnapshots snapshots, final Retention retention)
+        final SnapshotStore store,
+        final RaftLog log,
+        final ReplicaSnapshots snapshots,
+        final Retention retention,
+        final SnapshotLength nextLength)
     {
         this.store = store;
         this.log = log;
         this.snapshots = snapshots;
         this.retention = retention;
+        this.nextLength = nextLength;
     }
 
     /** A manifest as an offer. */
@@ -190,6 +197,24 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
     }
 
     @Override
+    public boolean askForFitting(final long room, final long fromIndex)
+    {
+        final SnapshotManifest newest = store.newest();
+        final long appliedIndex = snapshots.appliedIndex();
+        // A received snapshot is in the store before it has replaced the state.
+        if (null != newest && !store.isNewestDamaged() && newest.contentLength() <= room &&
+            fromIndex <= newest.index() && newest.index() <= appliedIndex)
+        {
+            return true;
+        }
+        // Without the margin, a state of about that length would cause one snapshot after the other.
+        final long expected = nextLength.expected();
+        isFittingWanted |= fromIndex <= appliedIndex && expected + expected / 8 <= room;
+
+        return false;
+    }
+
+    @Override
     public Offer read(final DirectBuffer buffer, final int offset, final int length)
     {
         final SnapshotManifest manifest = SnapshotManifest.decode(buffer, offset, length);
@@ -257,6 +282,15 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
     {
         final boolean wasWanted = isShorterWanted;
         isShorterWanted = false;
+
+        return wasWanted;
+    }
+
+    /** Whether a peer has been found since the last call whose full disk would hold only a new snapshot. */
+    boolean pollFittingWanted()
+    {
+        final boolean wasWanted = isFittingWanted;
+        isFittingWanted = false;
 
         return wasWanted;
     }

@@ -108,6 +108,18 @@ final class SnapshotReserve
         return room >= length.expected() + overhead && room - segmentLength < ample + overhead;
     }
 
+    /**
+     * The longest snapshot of the leader that would help a member with a full log; 0 if its own snapshot would do. It
+     * must be clearly shorter than that one, because under a quota the free length says too much.
+     */
+    long roomForShorter(final long freeLength)
+    {
+        final long expected = length.expected();
+        final long room = freeLength - overhead;
+
+        return wasFull || room < expected ? Math.max(0, Math.min(room, expected / 5 * 4)) : 0;
+    }
+
     /** @param logLength between the last snapshot and this one. */
     void whileWriting(final long freeLength, final long writtenLength, final long logLength)
     {

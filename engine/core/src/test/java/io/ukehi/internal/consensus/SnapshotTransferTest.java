@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.InMemoryLog;
+import io.ukehi.internal.raft.Introduction;
+import io.ukehi.internal.raft.PeerMessage;
 import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.raft.SnapshotSink;
 import io.ukehi.internal.raft.SnapshotSource;
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.Test;
 class SnapshotTransferTest
 {
     private static final int CHUNKS = 100;
+    private static final int LENGTH = CHUNKS * 64;
     private static final UnsafeBuffer BYTES = new UnsafeBuffer(new byte[64]);
 
     /** Offers are their index and term; chunks are taken by number alone. */
@@ -35,6 +38,7 @@ class SnapshotTransferTest
         private State state = State.IDLE;
         private boolean isBusy;
         private boolean isLong;
+        private long askedFromIndex;
         private Shorter shorter = Shorter.NONE;
         private int nextChunk;
         private int seekedTo = -1;
@@ -144,6 +148,13 @@ class SnapshotTransferTest
         }
 
         @Override
+        public boolean askForFitting(final long room, final long fromIndex)
+        {
+            askedFromIndex = fromIndex;
+            return room >= LENGTH && fromIndex <= 8;
+        }
+
+        @Override
         public Stream open()
         {
             return new Stream()
@@ -219,6 +230,7 @@ class SnapshotTransferTest
 
     private SoloRaft solo;
     private Disk disk;
+    private int heartbeats;
 
     /** Node 1 follows node 2 in term 2. */
     private void follow(final long... terms)
@@ -418,6 +430,69 @@ class SnapshotTransferTest
         assertEquals(List.of("chunk 41 of 1 to 2"), said());
         solo.raft.step(snapshotStatus(2, SnapshotStatus.INSTALLED, solo.raft.term(), 1, 8, 0, 0));
         assertEquals("closed", disk.done);
+    }
+
+    /** Node 1 leads with its whole log. Node 2 has four entries, and cannot acknowledge them in this term. */
+    private void leadAFullPeer()
+    {
+        solo = new SoloRaft(3).holding(1, 1, 1, 1, 1, 1, 1, 1, 1, 1).start();
+        disk = new Disk(solo.log);
+        solo.raft.snapshots().connect(disk, disk);
+        solo.lead().cycle();
+        solo.reject(2, 1, 5, RaftLog.UNKNOWN_TERM);
+    }
+
+    /** Node 2 tells its room, and then only answers heartbeats. */
+    private void stayBehind(final long snapshotRoom)
+    {
+        final Introduction introduction = solo.introductionOf(2, 1);
+        introduction.isDiskFull = true;
+        introduction.snapshotRoom = snapshotRoom;
+        solo.raft.onIntroduction(2, introduction);
+        solo.sender.clear();
+        for (int i = 0; i < 40; i++)
+        {
+            solo.pass(SoloRaft.HEARTBEAT_NS);
+            solo.accept(2, 0, ++heartbeats, 1, 0);
+            solo.accept(3, 0, heartbeats, 1, solo.log.lastIndex());
+        }
+    }
+
+    @Test
+    void shouldOfferAFullPeerASnapshotOnlyIfItFits()
+    {
+        leadAFullPeer();
+        stayBehind(0);
+        stayBehind(LENGTH - 1);
+        assertEquals(List.of(), said());
+
+        stayBehind(LENGTH);
+        assertTrue(said().contains("offer 1 to 2"));
+        assertEquals("", disk.done);
+    }
+
+    @Test
+    void shouldKeepSendingEntriesToAFullPeerAndEndTheTransferWhenItHasRoom()
+    {
+        leadAFullPeer();
+        stayBehind(LENGTH);
+        assertEquals(4, solo.sender.sent(PeerMessage.Append.class, 2).getLast().prevIndex());
+
+        stayBehind(0);
+        assertEquals("closed", disk.done);
+    }
+
+    @Test
+    void shouldAskForNoFurtherSnapshotWhenAFullPeerHasInstalledOne()
+    {
+        leadAFullPeer();
+        stayBehind(LENGTH);
+        solo.raft.step(snapshotStatus(2, SnapshotStatus.INSTALLED, solo.raft.term(), said().size(), 8, 0, 0));
+        disk.askedFromIndex = 0;
+        solo.cycle();
+
+        assertEquals(0, disk.askedFromIndex);
+        assertEquals(8, solo.sender.sent(PeerMessage.Append.class, 2).getLast().prevIndex());
     }
 
     @Test

@@ -99,6 +99,24 @@ class PeerVersionsTest extends PeerMessageTest
             List.of("[7, 8, 5, 6, 4, true, true, true]a", "[7, 8, 0, 0, 0, false, false, false]a"), handler.lines);
     }
 
+    @Test
+    void shouldReadAnIntroductionOfTheSixthVersionWithoutRoomForASnapshot()
+    {
+        final Introduction own = PeerMessageSamples.introduction(1, 0, "a");
+        own.snapshotRoom = 5;
+        publisher.sendIntroduction(PeerMessageSamples.TO_ID, own);
+        final int blockLength = IntroductionDecoder.snapshotRoomEncodingOffset();
+        final byte[] sixth = Arrays.copyOf(link.message, HEADER_LENGTH + blockLength + 1);
+        sixth[sixth.length - 1] = 'a';
+        patchShort(patchShort(sixth, 0, blockLength), VERSION_OFFSET, 6);
+        adapter.introductions((fromId, said) -> handler.lines.add(said.snapshotRoom + " " + said.addressText()));
+
+        adapter.onMessage(new UnsafeBuffer(link.message), 0, link.message.length);
+        adapter.onMessage(new UnsafeBuffer(sixth), 0, sixth.length);
+
+        assertEquals(List.of("5 a", "0 a"), handler.lines);
+    }
+
     private static byte[] introductionWith(final int timerCapacity, final long replyCapacity)
     {
         final PeerMessageSamples.KeepingLink link = new PeerMessageSamples.KeepingLink();

@@ -1,0 +1,144 @@
+package io.ukehi.internal.replica;
+
+import static io.ukehi.internal.raft.Messages.ack;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ukehi.internal.consensus.RaftConfig;
+import io.ukehi.internal.raft.AckKind;
+import io.ukehi.internal.raft.DoubtStore;
+import io.ukehi.internal.raft.Introduction;
+import io.ukehi.internal.raft.PeerMessage;
+import io.ukehi.internal.snapshot.SnapshotConfig;
+import io.ukehi.internal.snapshot.SnapshotStore;
+import io.ukehi.sim.SimDisk;
+import io.ukehi.statemachine.CommandHeader;
+import io.ukehi.statemachine.Reply;
+import io.ukehi.statemachine.SnapshotTask;
+import io.ukehi.statemachine.StateMachine;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+
+/** A leader that still has all its log, and a follower, member 3, whose disk is full. */
+class FullFollowerTest extends ReplicaHarness
+{
+    private static final int SEGMENT = 32 * 1024;
+    private static final int SNAPSHOT_ENTRIES = 10;
+
+    private long followerIndex = 1;
+
+    /** A command is the length that the state has after it. */
+    private static final class Sized implements StateMachine
+    {
+        private int stateLength;
+
+        @Override
+        public void onCommand(
+            final CommandHeader header, final DirectBuffer buffer, final int offset, final int length,
+            final Reply reply)
+        {
+            stateLength = buffer.parseIntAscii(offset, length);
+        }
+
+        @Override
+        public long stateSize()
+        {
+            return stateLength;
+        }
+
+        @Override
+        public SnapshotTask onTakeSnapshot()
+        {
+            return writer -> writer.write(new UnsafeBuffer(new byte[stateLength]), 0, stateLength);
+        }
+    }
+
+    /** The leader's snapshot has the first length, and its state then gets the second one. */
+    private void lead(final int snapshotLength, final int stateLength)
+    {
+        store = SnapshotStore.open(new SimDisk(), new SnapshotConfig(1, 1, SEGMENT, 1));
+        final SnapshotPolicy policy = SnapshotPolicy.BY_HAND.withEntries(SNAPSHOT_ENTRIES).keeping(1000, 1000)
+            .withSliceLength(1 << 20).adaptive(SEGMENT, 1 << 30);
+        replica = new Replica(new RaftConfig(1, 1, 2, 3), log, hardState, DoubtStore.NONE, store, policy, sender,
+            new Sized(), new ReplicaLimits(1000), told);
+        replica.start();
+        lead(3);
+        while (log.lastIndex() <= SNAPSHOT_ENTRIES)
+        {
+            assertTrue(propose(1, "" + (log.lastIndex() < SNAPSHOT_ENTRIES ? snapshotLength : stateLength)) > 0);
+            acknowledge();
+        }
+        pass(0);
+        assertEquals(SNAPSHOT_ENTRIES, replica.snapshotIndex());
+    }
+
+    private void pass(final long snapshotRoom)
+    {
+        final Introduction introduction = new Introduction();
+        introduction.runId = 6;
+        introduction.snapshotRoom = snapshotRoom;
+        replica.raft().onIntroduction(3, introduction);
+        for (int i = 0; i < 2_000; i++)
+        {
+            store.worker().doWork();
+            cycle();
+            answerHeartbeats(2, 5, log.lastIndex());
+            answerHeartbeats(3, 6, followerIndex);
+            sender.sent().clear();
+        }
+    }
+
+    private void answerHeartbeats(final int id, final long runId, final long match)
+    {
+        sender.sent(PeerMessage.Heartbeat.class, id).forEach(sent -> replica.raft().step(
+            ack(id, AckKind.ACCEPTED, sent.term(), 0, sent.sequence(), runId, match, match, 0, 0)));
+    }
+
+    private boolean hasOffered()
+    {
+        return sender.snapshots().contains("offer 1 to 3");
+    }
+
+    @Test
+    void shouldOfferTheNewestSnapshotIfItFits()
+    {
+        lead(100, 100);
+        pass(2 * SEGMENT);
+
+        assertTrue(hasOffered());
+        assertEquals(SNAPSHOT_ENTRIES, replica.snapshotIndex());
+    }
+
+    @Test
+    void shouldTakeAndOfferAShortSnapshotWhenTheStateHasShrunk()
+    {
+        lead(8 * SEGMENT, 100);
+        pass(2 * SEGMENT);
+
+        assertTrue(hasOffered());
+        assertEquals(log.lastIndex(), replica.snapshotIndex());
+    }
+
+    @Test
+    void shouldTakeAndOfferASnapshotWhenTheFollowerIsPastTheNewest()
+    {
+        followerIndex = SNAPSHOT_ENTRIES;
+        lead(100, 100);
+        pass(2 * SEGMENT);
+
+        assertTrue(hasOffered());
+        assertEquals(log.lastIndex(), replica.snapshotIndex());
+    }
+
+    @Test
+    void shouldNeitherTakeNorOfferASnapshotThatDoesNotFit()
+    {
+        lead(8 * SEGMENT, 2 * SEGMENT);
+        pass(2 * SEGMENT);
+
+        assertFalse(hasOffered());
+        assertEquals(SNAPSHOT_ENTRIES, replica.snapshotIndex());
+    }
+}
