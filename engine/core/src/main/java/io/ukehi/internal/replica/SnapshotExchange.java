@@ -21,6 +21,8 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
 {
     /** Election timeouts within which the next leader continues a transfer, if it ever does. */
     private static final int STALL_TIMEOUTS = 20;
+    /** Under a quota a snapshot may fill the disk although it seems to fit, and each transfer burdens the leader. */
+    private static final long ROOM_PAUSE_NS = 60_000_000_000L;
 
     private final SnapshotStore store;
     private final RaftLog log;
@@ -38,6 +40,11 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
     private long begunIndex;
     private int seenChunk = -1;
     private long progressNs;
+    /** As {@link SnapshotReserve#roomForShorter}, before the snapshot that is being written began to take that room. */
+    private long room;
+    /** Whether and when a received snapshot has last found the disk full. */
+    private boolean hasFilledDisk;
+    private long filledNs;
 
     SnapshotExchange(
         final SnapshotStore store,
@@ -277,6 +284,19 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
             null != output && retention.freeLength <= current.manifest.contentLength() - output.writtenLength();
     }
 
+    /**
+     * The longest snapshot that this member wants from its leader; 0 for none. Its own snapshot comes first, and so do
+     * the committed entries that may shorten it, because the leader's leaves a gap in the archive and for subscribers.
+     */
+    long wantedRoom(final Raft raft, final long nowNs)
+    {
+        final boolean isTaking = snapshots.takenBytes() >= 0;
+        room = null == output && !isTaking ? snapshots.reserve.roomForShorter(retention.freeLength) : room;
+        hasFilledDisk &= nowNs - filledNs < ROOM_PAUSE_NS;
+
+        return log.isFull() && !isTaking && !hasFilledDisk && snapshots.appliedIndex() >= raft.commitIndex() ? room : 0;
+    }
+
     /** Whether a peer has asked for a shorter snapshot since the last call. */
     boolean pollShorterWanted()
     {
@@ -382,6 +402,8 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
             output = null;
             isDurable = SnapshotOutput.Outcome.DURABLE == ended.outcome();
             wasFull = SnapshotOutput.Outcome.DISK_FULL == ended.outcome();
+            hasFilledDisk = wasFull;
+            filledNs = progressNs;
             current = isDurable ? current : null;
         }
     }

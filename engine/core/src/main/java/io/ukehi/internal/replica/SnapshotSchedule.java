@@ -59,7 +59,7 @@ final class SnapshotSchedule
     boolean isOwed;
     /** Whether a snapshot is due without further log, although nobody waits for it. It needs room and its turn. */
     boolean isOutdated;
-    /** Whether a new snapshot would be much shorter than the newest, and this member or a peer needs that room. */
+    /** Whether this member or a peer needs a new snapshot, which would take less room than the newest or its log. */
     boolean isOversized;
     boolean isCountingEntries = true;
     boolean isAtOwnTime;

@@ -1,32 +1,42 @@
 package io.ukehi.internal.replica;
 
 import static io.ukehi.internal.raft.Messages.ack;
+import static io.ukehi.internal.raft.Messages.append;
+import static io.ukehi.internal.raft.Messages.heartbeat;
+import static io.ukehi.internal.raft.Messages.snapshotOffer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.fencing.FencingToken;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.raft.AckKind;
+import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.DoubtStore;
+import io.ukehi.internal.raft.HardStateStore;
 import io.ukehi.internal.raft.Introduction;
 import io.ukehi.internal.raft.PeerMessage;
 import io.ukehi.internal.snapshot.SnapshotConfig;
+import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.sim.SimDisk;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.SnapshotTask;
 import io.ukehi.statemachine.StateMachine;
+import java.util.Arrays;
 import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** A leader that still has all its log, and a follower, member 3, whose disk is full. */
+/** A follower whose disk is full, and a leader that still has all its log. The replica plays one of the two. */
 class FullFollowerTest extends ReplicaHarness
 {
     private static final int SEGMENT = 32 * 1024;
     private static final int SNAPSHOT_ENTRIES = 10;
 
+    private final SimDisk disk = new SimDisk();
     private long followerIndex = 1;
 
     /** A command is the length that the state has after it. */
@@ -55,15 +65,20 @@ class FullFollowerTest extends ReplicaHarness
         }
     }
 
-    /** The leader's snapshot has the first length, and its state then gets the second one. */
-    private void lead(final int snapshotLength, final int stateLength)
+    private void start()
     {
-        store = SnapshotStore.open(new SimDisk(), new SnapshotConfig(1, 1, SEGMENT, 1));
+        store = SnapshotStore.open(disk, new SnapshotConfig(1, 1, SEGMENT, 1));
         final SnapshotPolicy policy = SnapshotPolicy.BY_HAND.withEntries(SNAPSHOT_ENTRIES).keeping(1000, 1000)
             .withSliceLength(1 << 20).adaptive(SEGMENT, 1 << 30);
         replica = new Replica(new RaftConfig(1, 1, 2, 3), log, hardState, DoubtStore.NONE, store, policy, sender,
             new Sized(), new ReplicaLimits(1000), told);
         replica.start();
+    }
+
+    /** The leader's snapshot has the first length, and its state then gets the second one. */
+    private void lead(final int snapshotLength, final int stateLength)
+    {
+        start();
         lead(3);
         while (log.lastIndex() <= SNAPSHOT_ENTRIES)
         {
@@ -140,5 +155,64 @@ class FullFollowerTest extends ReplicaHarness
 
         assertFalse(hasOffered());
         assertEquals(SNAPSHOT_ENTRIES, replica.snapshotIndex());
+    }
+
+    /** The replica follows member 2, with a state of eight segments and so many free ones. */
+    private void follow(final int freeSegments)
+    {
+        write(log, 1, 1, "" + 8 * SEGMENT);
+        log.flush();
+        hardState.found(1, HardStateStore.NO_VOTE);
+        disk.capacity((long)freeSegments * SEGMENT);
+        start();
+        replica.raft().step(append(2, 1, 1, 1, 1, 1));
+    }
+
+    private long toldRoomAfter(final int millis)
+    {
+        for (int i = 0; i < millis; i++)
+        {
+            store.worker().doWork();
+            replica.raft().step(heartbeat(replica.raft().leaderId(), replica.raft().term(), nowNs, 1));
+            cycle();
+        }
+        replica.raft().introduce(2);
+        return sender.snapshotRoom();
+    }
+
+    @Test
+    void shouldTellItsRoomWhileNeitherEntriesNorItsOwnSnapshotFit()
+    {
+        follow(4);
+        assertEquals(0, toldRoomAfter(2_000));
+
+        log.full(true);
+        final long room = toldRoomAfter(2_000);
+        assertTrue(room > 2 * SEGMENT && room < 4 * SEGMENT, "room " + room);
+
+        disk.capacity(10 * SEGMENT);
+        assertEquals(0, toldRoomAfter(2_000));
+    }
+
+    @Test
+    void shouldPauseWhenASnapshotOfTheLeaderHasFoundTheDiskFull()
+    {
+        follow(4);
+        log.full(true);
+        final ExpandableArrayBuffer offer = new ExpandableArrayBuffer();
+        final int length = new SnapshotManifest(1, 1, SEGMENT, 9, 1, FencingToken.of(1, 9), 0, 0, 0, 1, 0,
+            Configuration.ofVoters(1, 2, 3).toBytes()).encode(offer, 0);
+        disk.capacity(0);
+        for (int attempt = 1; attempt <= 5; attempt++)
+        {
+            replica.raft().step(snapshotOffer(2, 1, attempt, Arrays.copyOf(offer.byteArray(), length)));
+            toldRoomAfter(10);
+        }
+        // A new term ends the offer.
+        replica.raft().step(heartbeat(3, 2, 1, 1));
+        disk.capacity(4 * SEGMENT);
+
+        assertEquals(0, toldRoomAfter(55_000));
+        assertTrue(toldRoomAfter(10_000) > 0);
     }
 }
