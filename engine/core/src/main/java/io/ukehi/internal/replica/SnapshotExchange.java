@@ -294,7 +294,7 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
         room = null == output && !isTaking ? snapshots.reserve.roomForShorter(retention.freeLength) : room;
         hasFilledDisk &= nowNs - filledNs < ROOM_PAUSE_NS;
 
-        return log.isFull() && !isTaking && !hasFilledDisk && snapshots.appliedIndex() >= raft.commitIndex() ? room : 0;
+        return log.isFull() && !isTaking && !hasFilledDisk && !snapshots.canApplyMore(raft) ? room : 0;
     }
 
     /** Whether a peer has asked for a shorter snapshot since the last call. */
@@ -402,8 +402,9 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
             output = null;
             isDurable = SnapshotOutput.Outcome.DURABLE == ended.outcome();
             wasFull = SnapshotOutput.Outcome.DISK_FULL == ended.outcome();
-            hasFilledDisk = wasFull;
-            filledNs = progressNs;
+            // Only time ends the pause: the leader may offer once more before it learns of it, and then gives up.
+            hasFilledDisk |= wasFull;
+            filledNs = wasFull ? progressNs : filledNs;
             current = isDurable ? current : null;
         }
     }

@@ -9,26 +9,33 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.fencing.FencingToken;
+import io.ukehi.internal.checks.CheckPolicy;
+import io.ukehi.internal.checks.EntryRange;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.raft.AckKind;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.DoubtStore;
+import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.HardStateStore;
 import io.ukehi.internal.raft.Introduction;
 import io.ukehi.internal.raft.PeerMessage;
 import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.internal.snapshot.SnapshotStore;
+import io.ukehi.internal.statemachine.SkippedCall;
 import io.ukehi.sim.SimDisk;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.SnapshotTask;
 import io.ukehi.statemachine.StateMachine;
 import java.util.Arrays;
+import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A follower whose disk is full, and a leader that still has all its log. The replica plays one of the two. */
 class FullFollowerTest extends ReplicaHarness
@@ -38,6 +45,7 @@ class FullFollowerTest extends ReplicaHarness
 
     private final SimDisk disk = new SimDisk();
     private long followerIndex = 1;
+    private CheckPolicy checks = CheckPolicy.OFF;
 
     /** A command is the length that the state has after it. */
     private static final class Sized implements StateMachine
@@ -71,7 +79,7 @@ class FullFollowerTest extends ReplicaHarness
         final SnapshotPolicy policy = SnapshotPolicy.BY_HAND.withEntries(SNAPSHOT_ENTRIES).keeping(1000, 1000)
             .withSliceLength(1 << 20).adaptive(SEGMENT, 1 << 30);
         replica = new Replica(new RaftConfig(1, 1, 2, 3), log, hardState, DoubtStore.NONE, store, policy, sender,
-            new Sized(), new ReplicaLimits(1000), told);
+            new Sized(), new ReplicaLimits(1000).with(checks), told);
         replica.start();
     }
 
@@ -165,7 +173,7 @@ class FullFollowerTest extends ReplicaHarness
         hardState.found(1, HardStateStore.NO_VOTE);
         disk.capacity((long)freeSegments * SEGMENT);
         start();
-        replica.raft().step(append(2, 1, 1, 1, 1, 1));
+        replica.raft().step(append(2, 1, 1, log.lastIndex(), 1, log.lastIndex()));
     }
 
     private long toldRoomAfter(final int millis)
@@ -195,24 +203,54 @@ class FullFollowerTest extends ReplicaHarness
     }
 
     @Test
-    void shouldPauseWhenASnapshotOfTheLeaderHasFoundTheDiskFull()
+    void shouldTellItsRoomWhenItWaitsForTheRecordOfASkippedCommand()
+    {
+        write(log, 1, 1, "" + 8 * SEGMENT);
+        write(log, 1, 2, "0");
+        final EntryCursor entry = log.newCursor();
+        log.read(2, 2, SEGMENT, entry);
+        assertTrue(entry.next());
+        checks = new CheckPolicy(0, EntryRange.NONE, List.of(new SkippedCall(2, 0, entry.frameCrc())), () -> 0);
+        follow(4);
+        log.full(true);
+
+        assertTrue(toldRoomAfter(2_000) > 0);
+        assertEquals(2, replica.snapshots.appliedIndex());
+        assertEquals(3, replica.raft().commitIndex());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldPauseWhenASnapshotOfTheLeaderHasFoundTheDiskFull(final boolean isOfferedAgain)
     {
         follow(4);
         log.full(true);
+        disk.capacity(0);
+        offerFiveTimes(1);
+        disk.capacity(4 * SEGMENT);
+        if (isOfferedAgain)
+        {
+            // The leader learns of the pause with the next introduction, and then leaves this transfer unfinished.
+            offerFiveTimes(6);
+            assertEquals(0, replica.snapshots.exchange.receivedPercent());
+        }
+        // A new term ends the offer.
+        replica.raft().step(heartbeat(3, 2, 1, 1));
+
+        assertEquals(0, toldRoomAfter(55_000));
+        assertTrue(toldRoomAfter(10_000) > 0);
+    }
+
+    /** A follower declines the first four offers of a snapshot that is long for its disk. */
+    private void offerFiveTimes(final int firstAttempt)
+    {
         final ExpandableArrayBuffer offer = new ExpandableArrayBuffer();
         final int length = new SnapshotManifest(1, 1, SEGMENT, 9, 1, FencingToken.of(1, 9), 0, 0, 0, 1, 0,
             Configuration.ofVoters(1, 2, 3).toBytes()).encode(offer, 0);
-        disk.capacity(0);
-        for (int attempt = 1; attempt <= 5; attempt++)
+        for (int attempt = firstAttempt; attempt < firstAttempt + 5; attempt++)
         {
             replica.raft().step(snapshotOffer(2, 1, attempt, Arrays.copyOf(offer.byteArray(), length)));
             toldRoomAfter(10);
         }
-        // A new term ends the offer.
-        replica.raft().step(heartbeat(3, 2, 1, 1));
-        disk.capacity(4 * SEGMENT);
-
-        assertEquals(0, toldRoomAfter(55_000));
-        assertTrue(toldRoomAfter(10_000) > 0);
     }
 }
