@@ -291,7 +291,10 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
     long wantedRoom(final Raft raft, final long nowNs)
     {
         final boolean isTaking = snapshots.takenBytes() >= 0;
-        room = null == output && !isTaking ? snapshots.reserve.roomForShorter(retention.freeLength) : room;
+        if (null == output && !isTaking)
+        {
+            room = snapshots.reserve.roomForLeaders(retention.freeLength, !snapshots.hasUndecidedFailure());
+        }
         hasFilledDisk &= nowNs - filledNs < ROOM_PAUSE_NS;
 
         return log.isFull() && !isTaking && !hasFilledDisk && !snapshots.canApplyMore(raft) ? room : 0;
@@ -395,7 +398,7 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
     }
 
     /** The writing of a snapshot has ended, which may be the received one. */
-    void onEnded(final SnapshotOutput ended)
+    void onEnded(final SnapshotOutput ended, final long nowNs)
     {
         if (ended == output)
         {
@@ -404,7 +407,7 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
             wasFull = SnapshotOutput.Outcome.DISK_FULL == ended.outcome();
             // Only time ends the pause: the leader may offer once more before it learns of it, and then gives up.
             hasFilledDisk |= wasFull;
-            filledNs = wasFull ? progressNs : filledNs;
+            filledNs = wasFull ? nowNs : filledNs;
             current = isDurable ? current : null;
         }
     }

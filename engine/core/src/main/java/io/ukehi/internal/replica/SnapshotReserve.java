@@ -111,13 +111,19 @@ final class SnapshotReserve
     /**
      * The longest snapshot of the leader that would help a member with a full log; 0 if its own snapshot would do. It
      * must be clearly shorter than that one, because under a quota the free length says too much.
+     *
+     * @param canTakeOwn false if its own snapshot waits for a further entry. Then any snapshot that fits helps.
      */
-    long roomForShorter(final long freeLength)
+    long roomForLeaders(final long freeLength, final boolean canTakeOwn)
     {
         final long expected = length.expected();
-        final long room = freeLength - overhead;
+        final long room = Math.max(0, freeLength - overhead);
+        if (!canTakeOwn)
+        {
+            return room;
+        }
 
-        return wasFull || room < expected ? Math.max(0, Math.min(room, expected / 5 * 4)) : 0;
+        return wasFull || room < expected ? Math.min(room, expected / 5 * 4) : 0;
     }
 
     /** @param logLength between the last snapshot and this one. */

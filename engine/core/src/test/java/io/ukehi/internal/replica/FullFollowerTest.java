@@ -3,6 +3,7 @@ package io.ukehi.internal.replica;
 import static io.ukehi.internal.raft.Messages.ack;
 import static io.ukehi.internal.raft.Messages.append;
 import static io.ukehi.internal.raft.Messages.heartbeat;
+import static io.ukehi.internal.raft.Messages.snapshotChunk;
 import static io.ukehi.internal.raft.Messages.snapshotOffer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -19,6 +20,7 @@ import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.HardStateStore;
 import io.ukehi.internal.raft.Introduction;
 import io.ukehi.internal.raft.PeerMessage;
+import io.ukehi.internal.raft.SnapshotSource;
 import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.internal.snapshot.SnapshotStore;
@@ -26,6 +28,7 @@ import io.ukehi.internal.statemachine.SkippedCall;
 import io.ukehi.sim.SimDisk;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
+import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.statemachine.SnapshotTask;
 import io.ukehi.statemachine.StateMachine;
 import java.util.Arrays;
@@ -70,6 +73,13 @@ class FullFollowerTest extends ReplicaHarness
         public SnapshotTask onTakeSnapshot()
         {
             return writer -> writer.write(new UnsafeBuffer(new byte[stateLength]), 0, stateLength);
+        }
+
+        @Override
+        public SnapshotLoader onLoadSnapshot()
+        {
+            stateLength = 0;
+            return (buffer, offset, length) -> stateLength += length;
         }
     }
 
@@ -202,8 +212,10 @@ class FullFollowerTest extends ReplicaHarness
         assertEquals(0, toldRoomAfter(2_000));
     }
 
-    @Test
-    void shouldTellItsRoomWhenItWaitsForTheRecordOfASkippedCommand()
+    /** With ten free segments its own snapshot would fit, but the undecided command forbids one. */
+    @ParameterizedTest
+    @ValueSource(ints = {4, 10})
+    void shouldTakeTheLeadersSnapshotWhenItWaitsForTheRecordOfASkippedCommand(final int freeSegments)
     {
         write(log, 1, 1, "" + 8 * SEGMENT);
         write(log, 1, 2, "0");
@@ -211,12 +223,39 @@ class FullFollowerTest extends ReplicaHarness
         log.read(2, 2, SEGMENT, entry);
         assertTrue(entry.next());
         checks = new CheckPolicy(0, EntryRange.NONE, List.of(new SkippedCall(2, 0, entry.frameCrc())), () -> 0);
-        follow(4);
+        follow(freeSegments);
         log.full(true);
 
-        assertTrue(toldRoomAfter(2_000) > 0);
+        assertTrue(toldRoomAfter(2_000) > (freeSegments - 2L) * SEGMENT);
         assertEquals(2, replica.snapshots.appliedIndex());
         assertEquals(3, replica.raft().commitIndex());
+
+        final FullFollowerTest leader = new FullFollowerTest();
+        leader.lead(100, 100);
+        receiveSnapshotOf(leader);
+
+        assertEquals(SNAPSHOT_ENTRIES, replica.snapshots.appliedIndex());
+        log.full(false);
+        write(log, 1, SNAPSHOT_ENTRIES + 1, "0");
+        replica.raft().step(append(2, 1, 2, log.lastIndex(), 1, log.lastIndex()));
+        assertEquals(0, toldRoomAfter(2_000));
+        assertEquals(SNAPSHOT_ENTRIES + 1, replica.snapshots.appliedIndex());
+    }
+
+    private void receiveSnapshotOf(final FullFollowerTest leader)
+    {
+        final SnapshotSource.Stream stream = leader.replica.snapshots.exchange.open();
+        leader.pass(0);
+        final ExpandableArrayBuffer offer = new ExpandableArrayBuffer();
+        final int offerLength = stream.encodeOffer(offer);
+        final byte[] chunk = new byte[stream.length(0)];
+        stream.buffer(0).getBytes(stream.offset(0), chunk);
+        assertEquals(1, stream.chunkCount());
+        stream.close();
+
+        offerFiveTimes(1, Arrays.copyOf(offer.byteArray(), offerLength));
+        replica.raft().step(snapshotChunk(2, 1, 5, 0, chunk));
+        toldRoomAfter(100);
     }
 
     @ParameterizedTest
@@ -241,15 +280,20 @@ class FullFollowerTest extends ReplicaHarness
         assertTrue(toldRoomAfter(10_000) > 0);
     }
 
-    /** A follower declines the first four offers of a snapshot that is long for its disk. */
     private void offerFiveTimes(final int firstAttempt)
     {
         final ExpandableArrayBuffer offer = new ExpandableArrayBuffer();
         final int length = new SnapshotManifest(1, 1, SEGMENT, 9, 1, FencingToken.of(1, 9), 0, 0, 0, 1, 0,
             Configuration.ofVoters(1, 2, 3).toBytes()).encode(offer, 0);
+        offerFiveTimes(firstAttempt, Arrays.copyOf(offer.byteArray(), length));
+    }
+
+    /** A follower declines the first four offers of a snapshot that is long for its disk. */
+    private void offerFiveTimes(final int firstAttempt, final byte[] offer)
+    {
         for (int attempt = firstAttempt; attempt < firstAttempt + 5; attempt++)
         {
-            replica.raft().step(snapshotOffer(2, 1, attempt, Arrays.copyOf(offer.byteArray(), length)));
+            replica.raft().step(snapshotOffer(2, 1, attempt, offer));
             toldRoomAfter(10);
         }
     }
