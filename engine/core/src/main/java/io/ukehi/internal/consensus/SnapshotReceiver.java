@@ -36,7 +36,10 @@ final class SnapshotReceiver
     private long attempt;
     private SnapshotSink.Offer offered;
 
-    /** How often the member has asked this leader for a shorter snapshot since it last caught up. */
+    /**
+     * How often the member has asked this leader for a shorter snapshot since it last caught up. The count goes on when
+     * the leader is elected again, or a leader with short terms would never get its snapshot accepted.
+     */
     private long declines;
     private boolean isStatusDue;
     /** Whether an offered snapshot has to wait for other work here. */
@@ -71,7 +74,7 @@ final class SnapshotReceiver
             return;
         }
         final boolean isStillBehind = null != offered && offered.index() > state.commitIndex();
-        declines = isStillBehind && leaderTerm == state.term() ? declines : 0;
+        declines = isStillBehind && leaderId == message.peerId ? declines : 0;
         leaderId = message.peerId;
         leaderTerm = state.term();
         attempt = message.attempt;

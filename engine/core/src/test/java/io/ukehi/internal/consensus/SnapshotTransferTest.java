@@ -243,10 +243,15 @@ class SnapshotTransferTest
 
     private void offer(final long attempt, final long index, final long term)
     {
+        offer(2, 2, attempt, index, term);
+    }
+
+    private void offer(final int leaderId, final long leaderTerm, final long attempt, final long index, final long term)
+    {
         final UnsafeBuffer offer = new UnsafeBuffer(new byte[16]);
         offer.putLong(0, index);
         offer.putLong(8, term);
-        solo.raft.step(snapshotOffer(2, 2, attempt, offer.byteArray()));
+        solo.raft.step(snapshotOffer(leaderId, leaderTerm, attempt, offer.byteArray()));
         solo.cycle();
     }
 
@@ -311,6 +316,27 @@ class SnapshotTransferTest
 
         offer(5, 11, 1);
         assertEquals(List.of("RECEIVING 0 of 5 to 2"), said(), "a newer snapshot does not restart the count");
+    }
+
+    @Test
+    void shouldCountDeclinedOffersAcrossTheTermsOfOneLeader()
+    {
+        follow(1, 1);
+        disk.isLong = true;
+        for (int term = 2; term <= 5; term++)
+        {
+            solo.raft.step(heartbeat(2, term, 2, 0));
+            offer(2, term, 1, 10, 1);
+            assertEquals(List.of("BUSY 1 of 1 to 2"), said());
+        }
+
+        solo.raft.step(heartbeat(2, 6, 1, 0));
+        offer(2, 6, 1, 10, 1);
+        assertEquals(List.of("RECEIVING 0 of 1 to 2"), said());
+
+        solo.raft.step(heartbeat(3, 7, 1, 0));
+        offer(3, 7, 1, 11, 1);
+        assertEquals(List.of("BUSY 1 of 1 to 3"), said(), "another leader may be able to write a shorter snapshot");
     }
 
     @Test
