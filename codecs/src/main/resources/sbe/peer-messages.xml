@@ -298,7 +298,7 @@
         <field name="keyRetentionNs" id="37" type="int64" sinceVersion="4" description="How long the sender wants request keys to be kept, in nanoseconds; 0 if it does not say"/>
         <field name="lowestRulesVersion" id="38" type="int32" sinceVersion="5" description="Lowest state machine version that the sender runs, from 0 to rulesVersion"/>
         <field name="isOccupied" id="39" type="Flag" sinceVersion="5" description="YES: the sender writes a long snapshot or catches up, so the others should write none"/>
-        <field name="snapshotRoom" id="40" type="int64" sinceVersion="7" description="If the sender's disk has room neither for entries nor for a snapshot of its own: the longest snapshot that it wants from the leader, in bytes. Otherwise 0"/>
+        <field name="snapshotRoom" id="40" type="int64" sinceVersion="7" description="If the sender's disk has no room for entries, and no snapshot of its own can free it: the longest snapshot that it wants from the leader, in bytes. Otherwise 0"/>
     </sbe:message>
 
     <sbe:message name="CheckReport" id="16" sinceVersion="5" description="A member tells the others about its state. The 176 bytes of its digests at the last check follow the block, and then the failure at which it waits, if any. Both have the layout of their log entries">

@@ -70,8 +70,8 @@ public final class Introduction
     /** Whether the sender's disk has no room for more entries. */
     public boolean isDiskFull;
     /**
-     * If that disk has no room for a snapshot of the sender's state either: the longest snapshot that the sender wants
-     * from the leader, in bytes. Otherwise 0.
+     * If the sender cannot free that disk by a snapshot of its own, for lack of room or because it waits at a failed
+     * command: the longest snapshot that it wants from the leader, in bytes. Otherwise 0.
      */
     public long snapshotRoom;
     /** Whether the sender's disk has been slow for so long that it should not lead. */
