@@ -29,6 +29,12 @@ final class SnapshotReceiver
      */
     private static final int DECLINED_OFFERS = 4;
 
+    /**
+     * If the terms keep ending before the member has accepted, it accepts the long snapshot after this many of them.
+     * The number is generous, because a term also ends that way while its leader writes the shorter snapshot.
+     */
+    private static final int SHORT_TERMS = 16;
+
     private final RaftState state;
     private final LongConsumer onInstalled;
     private int leaderId;
@@ -36,11 +42,10 @@ final class SnapshotReceiver
     private long attempt;
     private SnapshotSink.Offer offered;
 
-    /**
-     * How often the member has asked this leader for a shorter snapshot since it last caught up. The count goes on when
-     * the leader is elected again, or a leader with short terms would never get its snapshot accepted.
-     */
+    /** How often the member has asked for a shorter snapshot in this term, since it last caught up. */
     private long declines;
+    /** The terms with an offer that have ended since the member last caught up, or had an offer after its declines. */
+    private long shortTerms;
     private boolean isStatusDue;
     /** Whether an offered snapshot has to wait for other work here. */
     private boolean isInTheWay;
@@ -74,7 +79,11 @@ final class SnapshotReceiver
             return;
         }
         final boolean isStillBehind = null != offered && offered.index() > state.commitIndex();
-        declines = isStillBehind && leaderId == message.peerId ? declines : 0;
+        if (!isStillBehind || leaderTerm != state.term())
+        {
+            shortTerms = isStillBehind ? shortTerms + 1 : 0;
+            declines = 0;
+        }
         leaderId = message.peerId;
         leaderTerm = state.term();
         attempt = message.attempt;
@@ -213,10 +222,12 @@ final class SnapshotReceiver
      */
     private boolean begin()
     {
-        if (!isStatusDue && !isInTheWay || declines < DECLINED_OFFERS && state.snapshotSink.isLong(offered))
+        final boolean mayDecline = declines < DECLINED_OFFERS && shortTerms < SHORT_TERMS;
+        if (!isStatusDue && !isInTheWay || mayDecline && state.snapshotSink.isLong(offered))
         {
             return false;
         }
+        shortTerms = declines < DECLINED_OFFERS ? shortTerms : 0;
         final boolean isBegun = state.snapshotSink.begin(offered);
         isStatusDue |= isBegun;
         isInTheWay = !isBegun;

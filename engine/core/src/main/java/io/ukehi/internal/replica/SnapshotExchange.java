@@ -40,7 +40,7 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
     private long begunIndex;
     private int seenChunk = -1;
     private long progressNs;
-    /** As {@link SnapshotReserve#roomForShorter}, before the snapshot that is being written began to take that room. */
+    /** As {@link SnapshotReserve#roomForLeaders}, before the snapshot that is being written began to take that room. */
     private long room;
     /** Whether and when a received snapshot has last found the disk full. */
     private boolean hasFilledDisk;

@@ -319,24 +319,43 @@ class SnapshotTransferTest
     }
 
     @Test
-    void shouldCountDeclinedOffersAcrossTheTermsOfOneLeader()
+    void shouldAcceptALongSnapshotAfterManyTermsThatEachEndBeforeTheFifthOffer()
     {
         follow(1, 1);
         disk.isLong = true;
-        for (int term = 2; term <= 5; term++)
+        for (int term = 2; term < 18; term++)
         {
-            solo.raft.step(heartbeat(2, term, 2, 0));
-            offer(2, term, 1, 10, 1);
-            assertEquals(List.of("BUSY 1 of 1 to 2"), said());
+            expectDeclines(2 + term / 8 % 2, term, 1 + term % 4);
         }
 
-        solo.raft.step(heartbeat(2, 6, 1, 0));
-        offer(2, 6, 1, 10, 1);
+        solo.raft.step(heartbeat(2, 18, 1, 0));
+        offer(2, 18, 1, 10, 1);
         assertEquals(List.of("RECEIVING 0 of 1 to 2"), said());
+    }
 
-        solo.raft.step(heartbeat(3, 7, 1, 0));
-        offer(3, 7, 1, 11, 1);
-        assertEquals(List.of("BUSY 1 of 1 to 3"), said(), "another leader may be able to write a shorter snapshot");
+    @Test
+    void shouldAskForAShorterSnapshotInEveryTermIfTheTermsAreLongEnough()
+    {
+        follow(1, 1);
+        disk.isLong = true;
+        disk.isBusy = true;
+        for (int term = 2; term < 30; term++)
+        {
+            expectDeclines(2, term, 5);
+        }
+
+        disk.isBusy = false;
+        expectDeclines(3, 30, 4);
+    }
+
+    private void expectDeclines(final int leaderId, final long term, final int offers)
+    {
+        solo.raft.step(heartbeat(leaderId, term, 2, 0));
+        for (int attempt = 1; attempt <= offers; attempt++)
+        {
+            offer(leaderId, term, attempt, 10, 1);
+            assertEquals(List.of("BUSY 1 of " + attempt + " to " + leaderId), said(), "in term " + term);
+        }
     }
 
     @Test
