@@ -31,6 +31,7 @@ class RareSeedsTest
         "SIZES, 75002716, a burst of keys is in flight when a member with a small default has caught up",
         "SIZES, 76001278, only a follower's own snapshot can make room for that of the leader",
         "SIZES, 79003718, a learner's shared disk holds its small default for keys but not the cluster's use",
+        "SIZES, 44046843273970, the log takes the room of a snapshot that has given way to the leader's",
         "SIZES, 71282491843498, the voter with the smallest shared disk restarts while the keys are near their limit",
         "SIZES, 278712855196958, a follower has room neither for its snapshot nor for the entries that expire its keys",
         "UPGRADES, 73001093, a snapshot replaces the state of a member that is about to stop"})

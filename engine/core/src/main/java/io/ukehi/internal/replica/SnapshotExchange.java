@@ -256,7 +256,12 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
         }
         // Each further attempt without room would fill this disk, and slow the leader's clients.
         wasFull &= retention.freeLength <= wanted.manifest.contentLength() - snapshots.uncheckedLength();
-        if (wasFull || snapshots.giveWay())
+        if (wasFull)
+        {
+            snapshots.onNoRoomForLeaders();
+            return false;
+        }
+        if (snapshots.giveWay())
         {
             return false;
         }

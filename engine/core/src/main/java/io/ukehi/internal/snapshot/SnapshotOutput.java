@@ -64,6 +64,7 @@ public final class SnapshotOutput implements SnapshotJob
     private volatile boolean isFinished;
     private volatile boolean isAbandoned;
     private volatile boolean isUseless;
+    private volatile boolean hasFilledDisk;
     private volatile int resumedChunks = -1;
     /** Set by the helper before {@link #resumedChunks}; before that, the one to be reused, or null. */
     private ChunkRing ring;
@@ -250,6 +251,12 @@ public final class SnapshotOutput implements SnapshotJob
         isAbandoned = true;
     }
 
+    /** Whether it was abandoned or has filled the disk. The helper deletes the files before it sets the outcome. */
+    public boolean isGivenUp()
+    {
+        return isAbandoned || hasFilledDisk;
+    }
+
     /** How the writing has ended. */
     public Outcome outcome()
     {
@@ -281,6 +288,7 @@ public final class SnapshotOutput implements SnapshotJob
         }
         catch (final StorageFullException ex)
         {
+            hasFilledDisk = true;
             // An unfinished transfer may have taken the room, and nobody may ever continue it.
             deleteOtherTransfers(true);
             end(Outcome.DISK_FULL, true);

@@ -31,8 +31,11 @@ import io.ukehi.statemachine.StateMachine;
 import java.util.Arrays;
 import java.util.List;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.MutableInteger;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a sole voter keeps on a simulated disk and gives up, with snapshots that it takes on request or receives. */
 class DiskSpaceTest
@@ -44,7 +47,7 @@ class DiskSpaceTest
     /** Cycles in which a member looks at the free space several times. */
     private static final int LOOKS = 400;
 
-    private record Filler(UnsafeBuffer record) implements StateMachine
+    private record Filler(UnsafeBuffer record, MutableInteger stateLength) implements StateMachine
     {
         @Override
         public void onCommand(
@@ -68,7 +71,7 @@ class DiskSpaceTest
         @Override
         public SnapshotTask onTakeSnapshot()
         {
-            final int[] left = {STATE / record.capacity()};
+            final int[] left = {stateLength.get() / record.capacity()};
             return writer ->
             {
                 while (left[0] > 0 && writer.write(record, 0, record.capacity()))
@@ -90,6 +93,7 @@ class DiskSpaceTest
     {
         final SimDisk disk = new SimDisk();
         final RecordingSender sender = new RecordingSender(1);
+        final MutableInteger stateLength = new MutableInteger(STATE);
         final SegmentedLog log;
         final SnapshotStore store;
         final Replica replica;
@@ -105,6 +109,11 @@ class DiskSpaceTest
 
         Member(final long tailAndLag, final CheckPolicy checks)
         {
+            this(SnapshotPolicy.BY_HAND.keeping(tailAndLag, tailAndLag), checks);
+        }
+
+        Member(final SnapshotPolicy policy, final CheckPolicy checks)
+        {
             final RaftConfig config = new RaftConfig(1, 1);
             // Members agree on checks only in a cluster with an identity.
             config.newIdentity = CheckPolicy.OFF == checks ? 0 : 1;
@@ -112,9 +121,8 @@ class DiskSpaceTest
             log = openLog(disk);
             store = openStore(disk);
             replica = new Replica(config, log, hardState, DoubtStore.NONE,
-                store, SnapshotPolicy.BY_HAND.keeping(tailAndLag, tailAndLag).withSliceLength(512).adaptive(
-                    SEGMENT, STATE),
-                sender, new Filler(new UnsafeBuffer(new byte[400])), new ReplicaLimits(1024).with(checks),
+                store, policy.withSliceLength(512).adaptive(SEGMENT, STATE),
+                sender, new Filler(new UnsafeBuffer(new byte[400]), stateLength), new ReplicaLimits(1024).with(checks),
                 new ReplicaHarness.Told());
             raft = replica.raft();
             exchange = replica.snapshots.exchange;
@@ -159,6 +167,16 @@ class DiskSpaceTest
             assertEquals(log.lastIndex(), replica.snapshotIndex());
             run(LOOKS);
             return replica.snapshotIndex();
+        }
+
+        /** The member commits nothing any more, so its snapshot is never checked. */
+        void writeUncheckedSnapshot()
+        {
+            isFlushing = false;
+            replica.takeSnapshot();
+            run(LOOKS);
+            replica.snapshots.withdrawRequests();
+            run(2 * LOOKS);
         }
 
         void addLearner()
@@ -297,12 +315,7 @@ class DiskSpaceTest
         member.leaveFree(0);
         member.leaveFree(STATE + STATE / 2);
 
-        // The member commits nothing any more, so its snapshot is never checked.
-        member.isFlushing = false;
-        member.replica.takeSnapshot();
-        member.run(LOOKS);
-        member.replica.snapshots.withdrawRequests();
-        member.run(2 * LOOKS);
+        member.writeUncheckedSnapshot();
         assertFalse(member.beginToReceive(leader));
         member.run(10 * LOOKS);
         assertTrue(member.replica.snapshotTakenBytes() >= STATE, "the snapshot has not given way early");
@@ -310,6 +323,58 @@ class DiskSpaceTest
         assertFalse(member.beginToReceive(leader), "the snapshot must end first");
         member.run(LOOKS);
         member.receive(leader);
+    }
+
+    @Test
+    void shouldFinishItsUncheckedSnapshotWhenTheLeadersWouldNotFitInItsPlace()
+    {
+        final Member leader = withSnapshot(100);
+        final Member member = new Member(SnapshotPolicy.BY_BYTES, CheckPolicy.every(60_000 * MS)).put(10);
+        member.leaveFree(0);
+        assertTrue(member.beginToReceive(leader));
+        member.leaveFree(0);
+        member.stateLength.set(STATE / 4);
+        member.leaveFree(STATE / 2);
+
+        member.writeUncheckedSnapshot();
+        assertFalse(member.beginToReceive(leader));
+        member.run(10 * LOOKS);
+        assertEquals(0, member.replica.snapshotIndex(), "the check was not overdue at the leader's offer");
+
+        assertFalse(member.beginToReceive(leader));
+        member.run(LOOKS);
+        assertTrue(member.replica.snapshotIndex() > 0, "only this snapshot can free log");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldReserveTheWholeSnapshotAgainBeforeItLearnsThatAFailedOneIsDeleted(final boolean isDiskFull)
+    {
+        final Member member = new Member(SnapshotPolicy.BY_HAND.withEntries(1_000_000), CheckPolicy.OFF).put(10);
+        member.takeSnapshot();
+        member.put(100).replica.takeSnapshot();
+        for (int i = 0; i < 5000 && member.replica.snapshotTakenBytes() < STATE / 2; i++)
+        {
+            member.run(1);
+        }
+        final SnapshotReserve reserve = member.replica.snapshots.reserve;
+        assertTrue(reserve.wantedLength > 0 && reserve.wantedLength < STATE, "half of it has its room already");
+
+        if (isDiskFull)
+        {
+            final long allocated = member.disk.allocated();
+            member.disk.capacity(allocated);
+            for (int i = 0; i < LOOKS && member.disk.allocated() >= allocated; i++)
+            {
+                member.run(1);
+            }
+        }
+        else
+        {
+            member.replica.snapshots.giveWay();
+        }
+        member.run(1);
+        assertTrue(reserve.wantedLength > STATE, "the log must not take the room of the deleted files");
     }
 
     /** The leader dies during a transfer, and the next one still has the entries. */
