@@ -339,7 +339,7 @@ class DiskSpaceTest
         member.writeUncheckedSnapshot();
         assertFalse(member.beginToReceive(leader));
         member.run(10 * LOOKS);
-        assertEquals(0, member.replica.snapshotIndex(), "the check was not overdue at the leader's offer");
+        assertEquals(0, member.replica.snapshotIndex(), "the check was not overdue at that attempt to receive");
 
         assertFalse(member.beginToReceive(leader));
         member.run(LOOKS);
@@ -372,6 +372,7 @@ class DiskSpaceTest
         else
         {
             member.replica.snapshots.giveWay();
+            assertTrue(reserve.wantedLength > STATE, "the helper may delete the files before the next cycle");
         }
         member.run(1);
         assertTrue(reserve.wantedLength > STATE, "the log must not take the room of the deleted files");
