@@ -61,6 +61,8 @@ stops 2 "$members" 'has type 10'
 
 # Now the start begins at a snapshot that has a name.
 start_secured
+# A member may wait 10 s for member 3 before it votes, and the load does not wait that long for its session.
+UKEHI_CLIENT_SECURITY_DIR=pki/ops await_leader "$UKEHI_CLIENT_ENDPOINTS"
 UKEHI_CLIENT_SECURITY_DIR=pki/ops begin_load named 1000
 has_writes() { UKEHI_CLIENT_SECURITY_DIR=pki/ops ukehi get key1 > /dev/null 2>&1; }
 await 20 has_writes
