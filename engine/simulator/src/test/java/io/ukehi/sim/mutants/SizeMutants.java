@@ -27,7 +27,7 @@ final class SizeMutants
                 "engineLength = keysLength + ", "engineLength = "),
             of("the log takes the snapshot's room", 136, "log/SpareSegments", "free >= leastReserved &&", "false &&"),
             of("a small disk takes a snapshot of expired keys", 136, "consensus/SnapshotReceiver",
-                "DECLINED_OFFERS = 4", "DECLINED_OFFERS = 0"),
+                "DECLINED_OFFERS = 4", "DECLINED_OFFERS = 0").huntedBy("sim.scenario.sizes.SizesTest"),
             of("a start needs free space", 136, "log/LogRecovery", "supply.segmentsFile = segmentsFile;",
                 "supply.segmentsFile = segmentsFile; storage.create(\"room\", 512, Storage.Mapping.PRIVATE)" +
                 ".allocate(512); storage.delete(\"room\");"));

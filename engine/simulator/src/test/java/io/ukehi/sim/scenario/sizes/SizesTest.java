@@ -2,6 +2,7 @@ package io.ukehi.sim.scenario.sizes;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,5 +30,12 @@ class SizesTest
         world.run();
 
         assertTrue(world.isKeyMemoryAmple, "find another seed in which " + situation);
+    }
+
+    /** For planted faults: a small member joins after a burst of keys has expired. One seed in eight draws that. */
+    static void simulate(final long seed)
+    {
+        new SplittableRandom(seed).longs().mapToObj(Sizes::new).filter(world -> world.isKeyMemoryAmple)
+            .findFirst().orElseThrow().run();
     }
 }
