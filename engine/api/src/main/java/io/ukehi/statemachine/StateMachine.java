@@ -348,10 +348,10 @@ public interface StateMachine
      * <li>Between two checks, the leader pauses for at least 1,000 times as long as a digest takes. If a digest takes
      * over 100 microseconds, a replay leaves out the checks before the newest result, and the message about a
      * difference names a longer range.</li>
-     * <li>A member finishes a snapshot only after a result has confirmed its state. If none comes for five election
-     * timeouts, it finishes the snapshot unverified in these cases: somebody has asked for it, it replaces a damaged
-     * one, the disk is full, or the log has meanwhile grown by more than 1 GiB plus the state, or than
-     * {@code ukehi.snapshot.log.max}.</li>
+     * <li>A member finishes a snapshot only after a result has confirmed its state. If it has not reached that
+     * result after five election timeouts, it finishes the snapshot unverified in these cases: somebody has asked for
+     * it, it replaces a damaged one, the disk is full or has no room for the leader's snapshot, or the log has
+     * meanwhile grown by more than 1 GiB plus the state, or than {@code ukehi.snapshot.log.max}.</li>
      * <li>If only their replies differ, members report that and go on. But near the limits of kept replies or of
      * request keys, the length of a reply decides which commands are applied, and so changes the state.</li>
      * </ul>
