@@ -51,6 +51,7 @@ fault_ambush()
     ((turn < 300)) || return 0
     m=${offers[0]:4:1} hit=${hits[RANDOM % ${#hits[@]}]}
     ((RANDOM % 2)) || m=$(leader)
+    spare_keeper
     say "FAULT $hit member $m, during a snapshot for member ${offers[0]:4:1}"
     "fault_$hit"
 }

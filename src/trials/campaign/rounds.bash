@@ -15,6 +15,33 @@ for kind in "${kinds[@]}"; do
     declare -F "fault_$kind" > /dev/null || lacks "kinds of these in FAULTS: $(compgen -A function fault_ | cut -c7- | xargs)"
 done
 
+# While the archive fails, it stays whole only if some member keeps the entries that it lacks. A member loses them on a
+# full disk, by corruption, and when it catches up from a snapshot. So the archive fails only in odd rounds, and these
+# aim no fault at one member, the keeper.
+choose_keeper()
+{
+    keeper=0
+    [ "$ARCHIVE_FAULTS" != none ] || return 0
+    ((round % 2 == 0)) || keeper=$((1 + (SEED + round / 2) % MEMBERS))
+    # The new keeper may lack older entries, and the last keeper may now lose them, so the archive must have them first.
+    local index=''
+    await 60 has_archived_index || bad "round $round: the archive does not catch up: $(http 1 /status)"
+}
+
+# The first call that gets an answer sets index to the last applied entry.
+has_archived_index()
+{
+    [ -n "$index" ] || index=$(http "$(leader)" /status | jq .appliedIndex)
+    [[ -n $index && $(http 1 /status | jq ".archivedIndex >= $index") = true ]]
+}
+
+# Moves m and o on to other members, if one of them is the keeper.
+spare_keeper()
+{
+    ((m != keeper)) || m=$((1 + m % MEMBERS))
+    while ((o == keeper || o == m)); do o=$((1 + o % MEMBERS)); done
+}
+
 # Begins a fault in the background: strike KIND
 strike()
 {
@@ -22,7 +49,10 @@ strike()
     local ms=$((1000 + RANDOM % 7000)) seed=$RANDOM permit
     # Faults that pile up on one member leave a majority that can work.
     if ((aim < 3)); then m=$(leader); elif ((aim < 8)); then m=${victim:-$m}; fi
-    victim=$m o=$((1 + (m + o) % MEMBERS))
+    o=$((1 + (m + o) % MEMBERS))
+    spare_keeper
+    victim=$m
+    [[ $kind != archive* || $keeper != 0 ]] || kind='kill'
     ! is_damage "$kind" || take_permit "$kind" || kind='kill'
     say "FAULT $kind member $m, other $o, $ms ms"
     (RANDOM=$seed; "fault_$kind") &
@@ -99,6 +129,7 @@ run_rounds()
     local end=$((SECONDS + ${DURATION:-300})) began elapsed gap faults first=("${drawn_kinds[@]}")
     while ((round == 0 || SECONDS + 15 < end)); do
         round=$((round + 1)) faults=() began=$(stamp)
+        choose_keeper
         for ((elapsed = 0; elapsed < ${ROUND:-45} * 1000 && SECONDS < end; elapsed += gap)); do
             # The faults that the seed has drawn come first, so that no run lacks them by chance.
             strike "${first[0]:-${kinds[RANDOM % ${#kinds[@]}]}}"
