@@ -38,6 +38,7 @@ fault_killclients()
 }
 
 # Lets a member fall behind, waits until a member receives a snapshot, and then hits that one or the leader.
+# Another member stands in for the round's keeper.
 fault_ambush()
 {
     local turn offers hits=(kill power pause isolate full) hit

@@ -17,12 +17,14 @@ done
 
 # While the archive fails, it stays whole only if some member keeps the entries that it lacks. A member loses them on a
 # full disk, by corruption, and when it catches up from a snapshot. So the archive fails only in odd rounds, and these
-# aim no fault at one member, the keeper.
+# spare one member, the keeper. So does a round in which the drawn faults of the first round are still due.
 choose_keeper()
 {
     keeper=0
-    [ "$ARCHIVE_FAULTS" != none ] || return 0
-    ((round % 2 == 0)) || keeper=$((1 + (SEED + round / 2) % MEMBERS))
+    [[ ${kinds[*]} = *archive* ]] || return 0
+    ((round % 2 == 0 && ${#first[@]} == 0)) || keeper=$((1 + (SEED + round / 2) % MEMBERS))
+    # In the first round every member has all entries, and the archive may fail before it has a file.
+    ((round > 1)) || return 0
     # The new keeper may lack older entries, and the last keeper may now lose them, so the archive must have them first.
     local index=''
     await 60 has_archived_index || bad "round $round: the archive does not catch up: $(http 1 /status)"

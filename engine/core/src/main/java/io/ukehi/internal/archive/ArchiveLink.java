@@ -16,6 +16,12 @@ public final class ArchiveLink
     /** The last entry that is both committed and in this member's files. */
     public volatile long committedIndex;
     public volatile long firstIndex;
+    /**
+     * The member expects the archive to get the entries after this one. It is 0 if the log began with entry 1 when the
+     * member first knew a committed entry, and otherwise the last entry of that time. It is {@link Long#MAX_VALUE}
+     * until then.
+     */
+    public volatile long promisedAfter;
     /** The time of day minus the cluster time, as this member sees it now. */
     public volatile long clockOffsetNs;
     /** Whether the member knows a leader, so that its cluster runs. */

@@ -34,9 +34,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * </ol>
  * It has no thread; a separate thread or the simulator calls {@link #doWork}.
  * <p>
- * If the log no longer begins with entry 1, the archive begins with the member's newest snapshot. It also gets a
- * snapshot after a start of the member that writes it, and after an accepted difference, because the new build may be
- * unable to apply earlier entries. It gets none while the members are known to have different states.
+ * If the log no longer begins with entry 1, the archive begins with the member's newest snapshot ({@link Beginning}).
+ * It also gets a snapshot after a start of the member that writes it, and after an accepted difference, because the new
+ * build may be unable to apply earlier entries. It gets none while the members are known to have different states.
  * <p>
  * If the whole cluster loses committed entries, its log no longer continues the archive. That happens when all members
  * go back to older copies of their data, and can happen with {@code ukehi recover-quorum}, or at a power cut with
@@ -97,6 +97,7 @@ public final class Archiver implements AutoCloseable
     private long identity;
     private History history;
     private NoteKeeper notes;
+    private Beginning beginning;
     /** Null before the first look at the history. */
     private ArchiveFile end;
     private ArchiveFile newestSnapshot;
@@ -183,6 +184,7 @@ public final class Archiver implements AutoCloseable
         {
             open(link.identity);
         }
+        beginning.onWork();
         final boolean isLate = isAwaited() || link.lagNs >= PUBLISH_LAG_NS + staggerNs;
         if (null == end || isResting || nowNs - lookedNs >= LOOK_INTERVAL_NS || isLate && null != draft && !isCutOff &&
             log.tail.index() >= toIndex)
@@ -209,8 +211,9 @@ public final class Archiver implements AutoCloseable
 
         final long waitNs = TAKE_OVER_LAG_NS + staggerNs;
         isStandingBy &= !isAwaited() && (link.lagNs < waitNs || nowNs - standingBySinceNs < waitNs);
-        final int workCount = isStandingBy ? 0 :
-            (isEnding ? 0 : pruning.doWork(history, end, nowNs)) + copyEntries(toIndex, isLate, nowNs);
+        final boolean isFilling = end.last() < beginning.fillToIndex();
+        final int workCount = isStandingBy ? 0 : (isEnding ? 0 : pruning.doWork(history, end, nowNs)) +
+            copyEntries(isFilling ? beginning.fillToIndex() : toIndex, isLate || isFilling, nowNs);
 
         return workCount + copySnapshot(nowNs);
     }
@@ -226,6 +229,7 @@ public final class Archiver implements AutoCloseable
         close();
         history = History.of(directory, Archive.parentOf(member.groupId, member.groupCount), newIdentity);
         notes = new NoteKeeper(member, history, newIdentity, link);
+        beginning = new Beginning(link);
         end = null;
         directory.create(history.name());
         pruning.planAgain();
@@ -263,7 +267,34 @@ public final class Archiver implements AutoCloseable
             files.forEach(file -> follow(file, nowNs));
         }
         notes.enter(new Notes(names), end, this::hasEndAsNewEntry, isEnding, nowNs);
+        if (!beginning.isSettled() && !ArchiveFile.ORIGIN.equals(end))
+        {
+            onFirstFiles(notes.isRefused() ? ArchiveFile.ORIGIN : history.snapshotWithoutEarlierEntries(names), nowNs);
+        }
         isResting = false;
+    }
+
+    /** The member has found files that it has not written. It goes back to entry 1 if they lack what it has. */
+    private void onFirstFiles(final ArchiveFile snapshot, final long nowNs)
+    {
+        if (beginning.beginsToFill(snapshot, log))
+        {
+            moveTo(ArchiveFile.ORIGIN, nowNs);
+            isStandingBy = false;
+        }
+        else
+        {
+            settleBeginning(snapshot.last());
+            link.end = end;
+        }
+    }
+
+    private void settleBeginning(final long beginIndex)
+    {
+        if (beginning.settle(beginIndex))
+        {
+            reportGap(link.promisedAfter + 1, beginIndex);
+        }
     }
 
     private boolean hasEndAsNewEntry()
@@ -302,7 +333,8 @@ public final class Archiver implements AutoCloseable
         CloseHelper.close(draft);
         draft = null;
         end = file;
-        link.end = file;
+        // The member purges the entries up to link.end, but the beginning of the history may still need them.
+        link.end = beginning.isSettled() ? file : ArchiveFile.ORIGIN;
         changedNs = nowNs;
         isCutOff = false;
     }
@@ -311,12 +343,17 @@ public final class Archiver implements AutoCloseable
     {
         if (file.first() > end.last() + 1 && !ArchiveFile.ORIGIN.equals(end))
         {
-            link.gapCount++;
-            errors.onError(new ArchiveException("the archive " + history.path() + " lacks entries " +
-                (end.last() + 1) + " to " + (file.first() - 1) + ", and member " + member.id + " no longer has " +
-                "them. It goes on after them, but no restore can reach them. Keep the archive within reach, let all " +
-                "members share it, or raise ukehi.archive.backlog", null));
+            reportGap(end.last() + 1, file.first() - 1);
         }
+    }
+
+    private void reportGap(final long firstIndex, final long lastIndex)
+    {
+        link.gapCount++;
+        errors.onError(new ArchiveException("the archive " + history.path() + " lacks entries " + firstIndex + " to " +
+            lastIndex + ", and member " + member.id + " no longer has them. It goes on after them, but no restore " +
+            "can reach them. Keep the archive within reach, let all members share it, or raise ukehi.archive.backlog",
+            null));
     }
 
     private IOException otherLog()
@@ -355,8 +392,16 @@ public final class Archiver implements AutoCloseable
         notes.beforeEntries(end, file.last(), clocks.found);
         draft.publish(history.nameOf(file));
         logLength += draftLength;
+        settleBeginning(0);
         moveTo(file, nowNs);
         link.problem = null;
+        if (file.last() == beginning.fillToIndex())
+        {
+            // The member must find the files after the first snapshot before it writes any later entry.
+            lookedNs -= LOOK_INTERVAL_NS;
+
+            return 1;
+        }
 
         // The lag is still that from before this file, so another step now would publish a tiny one.
         return log.tail.index() < toIndex ? 1 : 0;
@@ -400,7 +445,8 @@ public final class Archiver implements AutoCloseable
 
     private int copySnapshot(final long nowNs) throws IOException
     {
-        final boolean isBaseDue = isCutOff && (ArchiveFile.ORIGIN.equals(end) || nowNs - changedNs >= GAP_WAIT_NS);
+        final boolean isNew = ArchiveFile.ORIGIN.equals(end) && !beginning.isExpectedAtEntryOne();
+        final boolean isBaseDue = isCutOff && (isNew || nowNs - changedNs >= GAP_WAIT_NS);
         final SnapshotHold hold = link.hold;
         if (null == hold)
         {
@@ -443,6 +489,7 @@ public final class Archiver implements AutoCloseable
         onSnapshot(file);
         if (file.last() > end.last())
         {
+            settleBeginning(file.last());
             reportGapBefore(file);
             moveTo(file, nowNs);
         }

@@ -139,6 +139,23 @@ public record History(ArchiveDirectory directory, String name)
         return end;
     }
 
+    /**
+     * The snapshot with which this history began. It is the origin if a file has entry 1, or if the notes do not show
+     * that retention has removed nothing.
+     */
+    ArchiveFile snapshotWithoutEarlierEntries(final List<String> names) throws IOException
+    {
+        final Notes notes = new Notes(names);
+        final List<ArchiveFile> snapshots = snapshotsIn(names);
+        if (notes.begins().isEmpty() || snapshots.isEmpty() || snapshots.getFirst().last() > notes.beginIndex())
+        {
+            return ArchiveFile.ORIGIN;
+        }
+        final List<Run> runs = runsOf(hoursIn(names).stream().limit(RECENT_HOURS).toList());
+
+        return runs.isEmpty() || runs.getFirst().first() > 1 ? snapshots.getFirst() : ArchiveFile.ORIGIN;
+    }
+
     /** The other histories of this group; none if a person has named the directory of this one. */
     List<History> neighbours() throws IOException
     {

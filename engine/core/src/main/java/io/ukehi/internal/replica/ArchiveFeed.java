@@ -90,6 +90,10 @@ final class ArchiveFeed
         link.contradicted = replica.appliedIndex() <= end.last() && replica.appliedClusterTimeNs() > end.timeNs() ?
             end : null;
         link.firstIndex = log.firstIndex();
+        if (0 == shownIndex)
+        {
+            link.promisedAfter = 0 == index ? Long.MAX_VALUE : 1 == log.firstIndex() ? 0 : log.lastIndex();
+        }
         link.clockOffsetNs = replica.raft().clockOffsetNs();
         link.hasLeader = RaftListener.NO_LEADER != replica.raft().leaderId();
         link.isRehearsal = Rehearsal.is(replica.raft().clusterIdentity());

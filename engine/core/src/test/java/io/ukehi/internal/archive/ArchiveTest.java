@@ -40,6 +40,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An archiver between a real log and real files, in simulated time. */
@@ -520,6 +521,98 @@ class ArchiveTest
 
         assertEquals(List.of(), contents().gaps());
         assertEquals(checksumsOf(restarted.log), checksums());
+    }
+
+    /** Leaves the files of a member that began with a snapshot after entry 3, and then archived entries 4 to 9. */
+    private void beginAtASnapshot() throws IOException
+    {
+        threeFiles();
+        final History history = contents().history();
+        final ArchiveFile first = logs().getFirst();
+        Files.createFile(Path.of(history.pathOf(new ArchiveFile(4, 3, first.timeNs(), first.crc()))));
+        Files.delete(pathOf(0));
+        Files.move(Path.of(history.path(), Notes.nameOfBegin(0)), Path.of(history.path(), Notes.nameOfBegin(3)));
+    }
+
+    @Test
+    void shouldAddTheEntriesBeforeTheFirstSnapshotAfterARestart() throws IOException
+    {
+        beginAtASnapshot();
+        final Member restarted = new Member(2, 1 << 20).append(12, 100).work(60).work(60);
+        nowNs += 10 * SECOND_NS;
+        restarted.work(60);
+        new Member(3, 1 << 20).append(12, 100).work(60);
+
+        assertEquals(List.of("1-3", "4-6", "7-9", "10-12"), ranges());
+        assertEquals(checksumsOf(restarted.log), checksums());
+        assertEquals(List.of(), errors);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 3})
+    void shouldAddNoEntryOfAnotherLogWhileItFillsTheBeginning(final int commonCount) throws IOException
+    {
+        beginAtASnapshot();
+        final Member other = new Member(2, 1 << 20).append(commonCount, 100);
+        other.filling = 1;
+        other.append(12, 100).work(6).work(6);
+        nowNs += 10 * SECOND_NS;
+        other.work(60);
+
+        assertEquals(0 == commonCount ? List.of("4-6", "7-9") : List.of("1-3", "4-6", "7-9"), ranges());
+        assertTrue(errors.getLast().contains("does not lead to"), errors::toString);
+    }
+
+    @Test
+    void shouldNotAddTheEntriesThatRetentionHasRemoved() throws IOException
+    {
+        beginAtASnapshot();
+        Files.delete(Path.of(contents().history().path(), Notes.nameOfBegin(3)));
+
+        assertEquals(9, new Member(2, 1 << 20).append(9, 100).work(60).link.end.last());
+        assertEquals(List.of("4-6", "7-9"), ranges());
+        assertEquals(List.of(), errors);
+    }
+
+    @Test
+    void shouldNotFillTheBeginningFromACopy() throws IOException
+    {
+        beginAtASnapshot();
+        close();
+        opened.clear();
+        place = new Archiver.Place(2, 1, "host");
+
+        assertEquals(9, new Member(1, 1 << 20).append(3, 100).work(60).work(60).link.end.last());
+        assertEquals(List.of("4-6", "7-9"), ranges());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"60, 0, 1", "60, 2, 1", "60, 3, 0", "1, 0, 0"})
+    void shouldReportALateBeginningOnlyIfItHasWaitedWithEarlierEntries(
+        final int lagSeconds, final long promisedAfter, final int gapCount) throws IOException
+    {
+        beginAtASnapshot();
+        final Member member = new Member(2, 1 << 20).append(9, 100);
+        member.link.firstIndex = 4;
+        member.link.promisedAfter = promisedAfter;
+        member.work(lagSeconds).work(lagSeconds);
+
+        assertEquals(List.of(9L, (long)gapCount), List.of(member.link.end.last(), member.link.gapCount));
+        assertEquals(gapCount, errors.size());
+        errors.forEach(error -> assertTrue(error.contains("lacks entries " + (promisedAfter + 1) + " to 3"), error));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, -1", "5, 0"})
+    void shouldWaitWithTheFirstSnapshotOnlyIfItHasLostEntryOne(final long promisedAfter, final long wantedAfter)
+    {
+        final Member member = new Member(1, 1 << 20).append(5, 100);
+        member.link.firstIndex = 4;
+        member.link.promisedAfter = promisedAfter;
+        assertEquals(wantedAfter, member.work(1).link.wantedAfter);
+
+        nowNs += 15 * SECOND_NS;
+        assertEquals(0, member.work(16).link.wantedAfter);
     }
 
     @Test

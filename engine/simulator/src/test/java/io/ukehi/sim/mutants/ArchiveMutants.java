@@ -17,6 +17,7 @@ final class ArchiveMutants
             of("no log is kept for the archive", 114, "replica/Retention", "null == archive ?", "true ?"),
             of("a gap is not reported", 114, "archive/Archiver",
                 "file.first() > end.last() + 1 && !", "false && !"),
+            of("a gap at the beginning is not reported", 114, "archive/Beginning", "&& hasWaited &&", "&& false &&"),
             of("no snapshot follows a gap", 114, "archive/Archiver", "nowNs - changedNs >= GAP_WAIT_NS", "false"),
             of("the log for the archive has no limit", 115, "replica/ArchiveFeed",
                 "log.indexBefore(log.lastIndex() + 1, backlogLength)", "0"),

@@ -76,7 +76,8 @@ public final class Archives extends SteppedCluster<ArchiveMember>
         IntStream.rangeClosed(1, SIZE).forEach(id -> members.add(new ArchiveMember(this, id, random.split(id))));
         members.forEach(ArchiveMember::start);
         isLoaded = true;
-        passSeconds(10);
+        // Some faults meet an archive that has no file yet.
+        passSeconds(faultCount > 0 && 0 == random.nextInt(3) ? 0 : 10);
         if (faultCount > 0 && random.nextBoolean())
         {
             // This is longer than a small backlog or a small disk can bridge.
