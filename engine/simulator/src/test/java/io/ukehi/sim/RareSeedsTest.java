@@ -15,6 +15,7 @@ class RareSeedsTest
 {
     @ParameterizedTest(name = "{2}")
     @CsvSource({
+        "ARCHIVES, 7, a member purges the entries after a snapshot that it has copied while it waits at a gap",
         "DISASTERS, 74001159, a backup of a salvaged log is restored beside the archive of the lost log",
         "DISASTERS, 74001588, a backup of a log from old copies is restored beside the archive of the lost log",
         "DISASTERS, 74002232, a history continues a log that was never archived and lacks its first snapshot",

@@ -472,6 +472,11 @@ public final class Archiver implements AutoCloseable
         final ArchiveFile file = copy.file;
         if (file.last() > end.last() && !isBaseDue)
         {
+            if (file.last() + 1 < link.firstIndex)
+            {
+                // The member has purged the entries after this snapshot, so a second gap would follow it.
+                dropSnapshot();
+            }
             return 0;
         }
         if (file.last() <= end.last() && file.timeNs() > end.timeNs())
