@@ -16,13 +16,15 @@ for kind in "${kinds[@]}"; do
 done
 
 # While the archive fails, it stays whole only if some member keeps the entries that it lacks. A member loses them on a
-# full disk, by corruption, and when it catches up from a snapshot. So the archive fails only in odd rounds, and these
-# spare one member, the keeper. So does a round in which the drawn faults of the first round are still due.
+# full disk, by corruption, and when it catches up from a snapshot. So the archive fails only in a round that spares
+# one member, the keeper. Odd rounds have a keeper, and so do all rounds until the faults in "first" have struck.
 choose_keeper()
 {
     keeper=0
     [[ ${kinds[*]} = *archive* ]] || return 0
     ((round % 2 == 0 && ${#first[@]} == 0)) || keeper=$((1 + (SEED + round / 2) % MEMBERS))
+    # The last release does not add the entries before the archive's first snapshot after a restart.
+    ((keeper == 0 || keeper != OLD_MEMBER)) || keeper=$((1 + keeper % MEMBERS))
     # In the first round every member has all entries, and the archive may fail before it has a file.
     ((round > 1)) || return 0
     # The new keeper may lack older entries, and the last keeper may now lose them, so the archive must have them first.

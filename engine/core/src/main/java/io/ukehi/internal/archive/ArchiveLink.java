@@ -21,7 +21,7 @@ public final class ArchiveLink
      * member first knew a committed entry, and otherwise the last entry of that time. It is {@link Long#MAX_VALUE}
      * until then.
      */
-    public volatile long promisedAfter;
+    public volatile long expectedAfter = Long.MAX_VALUE;
     /** The time of day minus the cluster time, as this member sees it now. */
     public volatile long clockOffsetNs;
     /** Whether the member knows a leader, so that its cluster runs. */

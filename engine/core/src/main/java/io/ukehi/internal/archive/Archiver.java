@@ -229,7 +229,7 @@ public final class Archiver implements AutoCloseable
         close();
         history = History.of(directory, Archive.parentOf(member.groupId, member.groupCount), newIdentity);
         notes = new NoteKeeper(member, history, newIdentity, link);
-        beginning = new Beginning(link);
+        beginning = new Beginning(member, link);
         end = null;
         directory.create(history.name());
         pruning.planAgain();
@@ -293,7 +293,7 @@ public final class Archiver implements AutoCloseable
     {
         if (beginning.settle(beginIndex))
         {
-            reportGap(link.promisedAfter + 1, beginIndex);
+            reportGap(beginning.expectedAfter() + 1, beginIndex);
         }
     }
 

@@ -3,22 +3,24 @@ package io.ukehi.internal.archive;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What a member does about the entries before the first snapshot of a history. The member adds them if it has all of
- * them. Otherwise they are a gap only if the member has waited for the archive with some of them, because an archive
- * that is turned on later begins with a snapshot too. A member forgets at a restart that it has waited.
+ * What a member does about the entries before the first snapshot of a history, if it has waited for the archive. It
+ * adds them if it has all of them, and otherwise they are a gap. Without such an outage it does neither, because an
+ * archive that is turned on later begins with a snapshot too. A member forgets at a restart that it has waited.
  */
 final class Beginning
 {
     /** A healthy archive is never so far behind. An archive that hangs shows no other sign. */
     private static final long OUTAGE_LAG_NS = TimeUnit.SECONDS.toNanos(10);
 
+    private final Archiver.Member member;
     private final ArchiveLink link;
     private boolean isSettled;
     private boolean hasWaited;
     private long fillToIndex;
 
-    Beginning(final ArchiveLink link)
+    Beginning(final Archiver.Member member, final ArchiveLink link)
     {
+        this.member = member;
         this.link = link;
     }
 
@@ -34,10 +36,16 @@ final class Beginning
         return isSettled;
     }
 
-    /** Whether the member has had entry 1 while the archive had no file, so that other members may still have it. */
+    /** Whether the member has had entry 1 during an outage, so that other members may still have it. */
     boolean isExpectedAtEntryOne()
     {
-        return !isSettled && 0 == link.promisedAfter;
+        return !isSettled && hasWaited && 0 == link.expectedAfter;
+    }
+
+    /** The history should have the entries after this one. Those up to a restore or recovery belong to its parent. */
+    long expectedAfter()
+    {
+        return Math.max(link.expectedAfter, null == member.parent() ? 0 : member.parent().index());
     }
 
     /**
@@ -46,9 +54,11 @@ final class Beginning
      */
     boolean beginsToFill(final ArchiveFile snapshot, final LogFiles log)
     {
-        final boolean canFill = 0 == fillToIndex && snapshot.last() > 0 && link.firstIndex <= 1 &&
-            log.seek(snapshot.last()) && log.tail.crc() == snapshot.crc();
-        fillToIndex = canFill ? snapshot.last() : fillToIndex;
+        final long index = snapshot.last();
+        final boolean isInLog = link.firstIndex <= 1 && index <= Math.max(member.startIndex(), link.committedIndex);
+        final boolean canFill = hasWaited && 0 == fillToIndex && index > 0 && isInLog && log.seek(index) &&
+            log.tail.crc() == snapshot.crc();
+        fillToIndex = canFill ? index : fillToIndex;
 
         return canFill;
     }
@@ -66,7 +76,7 @@ final class Beginning
      */
     boolean settle(final long beginIndex)
     {
-        final boolean isGap = !isSettled && hasWaited && beginIndex > link.promisedAfter;
+        final boolean isGap = !isSettled && hasWaited && beginIndex > expectedAfter();
         isSettled = true;
 
         return isGap;

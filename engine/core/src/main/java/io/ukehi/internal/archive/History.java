@@ -140,8 +140,8 @@ public record History(ArchiveDirectory directory, String name)
     }
 
     /**
-     * The snapshot with which this history began. It is the origin if a file has entry 1, or if the notes do not show
-     * that retention has removed nothing.
+     * The snapshot with which this history began. It is the origin if a file has entry 1, or if retention may have
+     * removed files.
      */
     ArchiveFile snapshotWithoutEarlierEntries(final List<String> names) throws IOException
     {

@@ -114,6 +114,12 @@ public record Notes(List<String> names)
         return matching(BEGIN).mapToLong(parts -> number(parts, 1)).max().orElse(Long.MAX_VALUE);
     }
 
+    /** Whether any note puts the beginning before an entry. A member that adds earlier entries leaves a second note. */
+    boolean beginsBefore(final long index)
+    {
+        return matching(BEGIN).anyMatch(parts -> number(parts, 1) < index);
+    }
+
     List<String> begins()
     {
         return matching(BEGIN).map(Matcher::group).toList();

@@ -109,7 +109,7 @@ final class Pruning
             .filter(snapshot -> 0 == policy.retentionNs() || times.elapsedNs(snapshot, end) >= policy.retentionNs())
             .reduce(ArchiveFile.ORIGIN, (older, newer) -> newer);
         final Notes notes = new Notes(names);
-        doomed.addAll(notes.beginIndex() < base.last() ? notes.begins() : List.of());
+        doomed.addAll(notes.beginsBefore(base.last()) ? notes.begins() : List.of());
         snapshots.stream().filter(snapshot -> snapshot.last() < base.last()).map(ArchiveFile::name)
             .forEach(doomed::add);
         doomed.addAll(clocks.clocksBefore(base.last()));

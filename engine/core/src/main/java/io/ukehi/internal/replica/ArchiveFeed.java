@@ -90,9 +90,9 @@ final class ArchiveFeed
         link.contradicted = replica.appliedIndex() <= end.last() && replica.appliedClusterTimeNs() > end.timeNs() ?
             end : null;
         link.firstIndex = log.firstIndex();
-        if (0 == shownIndex)
+        if (0 == shownIndex && index > 0)
         {
-            link.promisedAfter = 0 == index ? Long.MAX_VALUE : 1 == log.firstIndex() ? 0 : log.lastIndex();
+            link.expectedAfter = 1 == log.firstIndex() ? 0 : log.lastIndex();
         }
         link.clockOffsetNs = replica.raft().clockOffsetNs();
         link.hasLeader = RaftListener.NO_LEADER != replica.raft().leaderId();

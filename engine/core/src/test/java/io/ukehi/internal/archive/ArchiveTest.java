@@ -30,6 +30,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -85,6 +86,7 @@ class ArchiveTest
                 directory, policy, link, error -> errors.add(error.getMessage()));
             opened.addAll(List.of(archiver, log, storage));
             link.identity = identity;
+            link.expectedAfter = 0;
         }
 
         Member append(final int count, final int length)
@@ -535,7 +537,7 @@ class ArchiveTest
     }
 
     @Test
-    void shouldAddTheEntriesBeforeTheFirstSnapshotAfterARestart() throws IOException
+    void shouldAddTheEntriesBeforeTheFirstSnapshotAfterAnOutage() throws IOException
     {
         beginAtASnapshot();
         final Member restarted = new Member(2, 1 << 20).append(12, 100).work(60).work(60);
@@ -555,7 +557,7 @@ class ArchiveTest
         beginAtASnapshot();
         final Member other = new Member(2, 1 << 20).append(commonCount, 100);
         other.filling = 1;
-        other.append(12, 100).work(6).work(6);
+        other.append(12, 100).work(60).work(60);
         nowNs += 10 * SECOND_NS;
         other.work(60);
 
@@ -564,12 +566,71 @@ class ArchiveTest
     }
 
     @Test
+    void shouldKeepItsLogUntilItHasAddedTheBeginning() throws IOException
+    {
+        beginAtASnapshot();
+        final ArchiveDirectory files = new FileArchive(root.resolve("archive"));
+        final AtomicBoolean isFull = new AtomicBoolean(true);
+        final ArchivePolicy policy = new ArchivePolicy(0, 0, 0, 1 << 20);
+        final Member member = new Member(2, policy, (ArchiveDirectory)Proxy.newProxyInstance(
+            getClass().getClassLoader(), new Class<?>[]{ArchiveDirectory.class}, (proxy, method, args) ->
+            {
+                if (isFull.get() && "draft".equals(method.getName()))
+                {
+                    throw new IOException("No space left on device");
+                }
+                return method.invoke(files, args);
+            }));
+        assertEquals(ArchiveFile.ORIGIN, member.append(9, 100).work(1).work(2).link.end);
+
+        isFull.set(false);
+        assertEquals(9, member.work(3).link.end.last());
+        assertEquals(List.of("1-3", "4-6", "7-9"), ranges());
+    }
+
+    @Test
+    void shouldLeaveTheBeginningOfAHealthyArchiveAlone() throws IOException
+    {
+        beginAtASnapshot();
+
+        assertEquals(9, new Member(2, 1 << 20).append(9, 100).work(1).work(1).link.end.last());
+        assertEquals(List.of("4-6", "7-9"), ranges());
+        assertEquals(List.of(), errors);
+    }
+
+    @Test
+    void shouldReportAGapAndNoDamageIfItsLogEndsBeforeTheFirstSnapshot() throws IOException
+    {
+        beginAtASnapshot();
+
+        assertNull(new Member(2, 1 << 20).append(2, 100).work(60).link.problem);
+        assertEquals(1, errors.size());
+        assertTrue(errors.getFirst().contains("lacks entries 1 to 3"), errors::toString);
+    }
+
+    @Test
+    void shouldNotCountTheEntriesOfAParentAsAGap() throws IOException
+    {
+        beginAtASnapshot();
+        parent = new ParentFile.Parent(6, 3, 3, 0, 1);
+        final Member member = new Member(2, 1 << 20).append(9, 100);
+        member.link.firstIndex = 4;
+
+        assertEquals(9, member.work(60).link.end.last());
+        assertEquals(List.of(), errors);
+    }
+
+    @Test
     void shouldNotAddTheEntriesThatRetentionHasRemoved() throws IOException
     {
         beginAtASnapshot();
-        Files.delete(Path.of(contents().history().path(), Notes.nameOfBegin(3)));
+        new Member(2, 1 << 20).append(9, 100).work(60);
+        assertEquals(List.of("1-3", "4-6", "7-9"), ranges());
+        new Member(3, new ArchivePolicy(1, 0, 0, 1 << 20), new FileArchive(root.resolve("archive")))
+            .append(9, 100).work(0);
+        assertEquals(List.of(), contents().notes().begins());
 
-        assertEquals(9, new Member(2, 1 << 20).append(9, 100).work(60).link.end.last());
+        assertEquals(9, new Member(4, 1 << 20).append(9, 100).work(60).link.end.last());
         assertEquals(List.of("4-6", "7-9"), ranges());
         assertEquals(List.of(), errors);
     }
@@ -589,27 +650,28 @@ class ArchiveTest
     @ParameterizedTest
     @CsvSource({"60, 0, 1", "60, 2, 1", "60, 3, 0", "1, 0, 0"})
     void shouldReportALateBeginningOnlyIfItHasWaitedWithEarlierEntries(
-        final int lagSeconds, final long promisedAfter, final int gapCount) throws IOException
+        final int lagSeconds, final long expectedAfter, final int gapCount) throws IOException
     {
         beginAtASnapshot();
         final Member member = new Member(2, 1 << 20).append(9, 100);
         member.link.firstIndex = 4;
-        member.link.promisedAfter = promisedAfter;
+        member.link.expectedAfter = expectedAfter;
         member.work(lagSeconds).work(lagSeconds);
 
         assertEquals(List.of(9L, (long)gapCount), List.of(member.link.end.last(), member.link.gapCount));
         assertEquals(gapCount, errors.size());
-        errors.forEach(error -> assertTrue(error.contains("lacks entries " + (promisedAfter + 1) + " to 3"), error));
+        errors.forEach(error -> assertTrue(error.contains("lacks entries " + (expectedAfter + 1) + " to 3"), error));
     }
 
     @ParameterizedTest
-    @CsvSource({"0, -1", "5, 0"})
-    void shouldWaitWithTheFirstSnapshotOnlyIfItHasLostEntryOne(final long promisedAfter, final long wantedAfter)
+    @CsvSource({"60, 0, -1", "60, 5, 0", "1, 0, 0"})
+    void shouldWaitWithTheFirstSnapshotOnlyIfItHasLostEntryOneInAnOutage(
+        final int lagSeconds, final long expectedAfter, final long wantedAfter)
     {
         final Member member = new Member(1, 1 << 20).append(5, 100);
         member.link.firstIndex = 4;
-        member.link.promisedAfter = promisedAfter;
-        assertEquals(wantedAfter, member.work(1).link.wantedAfter);
+        member.link.expectedAfter = expectedAfter;
+        assertEquals(wantedAfter, member.work(lagSeconds).link.wantedAfter);
 
         nowNs += 15 * SECOND_NS;
         assertEquals(0, member.work(16).link.wantedAfter);
