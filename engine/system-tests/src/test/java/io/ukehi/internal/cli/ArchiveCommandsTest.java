@@ -46,6 +46,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands for an archive, with embedded members that write one. */
 @Timeout(120)
@@ -364,9 +366,7 @@ class ArchiveCommandsTest
         assertEquals(List.of("first", "second"), List.of(get(0, "a"), get(0, "b")));
     }
 
-    @Tag("long")
-    @Test
-    void shouldRestoreFromASnapshotForAClusterThatAMemberCanJoin() throws Exception
+    private void purgeTheLogWithoutAnArchive()
     {
         launch("data", 1, context -> context.archiveDirectoryName(null).snapshotEntries(5).snapshotTailEntries(0)
             .snapshotLagEntries(0).snapshotLogPercent(0));
@@ -375,9 +375,38 @@ class ArchiveCommandsTest
             put(0, "long", "x".repeat(200_000));
         }
         close();
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void shouldReportAGapOnlyIfANewArchiveBeginsAfterEntriesOfItsOutage(final int snapshotCount) throws IOException
+    {
+        purgeTheLogWithoutAnArchive();
+        Files.createFile(Path.of(archive()));
+        launch("data", 1, context -> context);
+        final long index = put(0, "a", "during the outage");
+        if (snapshotCount > 0)
+        {
+            assertEquals(0, run("snapshot", "1", "-e", local.endpoints()), () -> printed);
+            Await.await(() -> groups.group(0).counter(NodeCounters.Kind.SNAPSHOT_INDEX) >= index);
+        }
+        Await.await(() -> !status().isNull("archiveProblem"));
+        Files.delete(Path.of(archive()));
+        Await.await(() -> status().optLong("archivedIndex") >= index);
+
+        assertEquals(snapshotCount, status().getLong("archiveGapCount"), errors::toString);
+    }
+
+    @Tag("long")
+    @Test
+    void shouldRestoreFromASnapshotForAClusterThatAMemberCanJoin() throws Exception
+    {
+        purgeTheLogWithoutAnArchive();
         launch("data", 1, context -> context);
         put(0, "a", "first");
         Await.await(() -> status().optLong("archivedIndex") > 0);
+        assertEquals(0, status().getLong("archiveGapCount"));
         assertEquals(0, run("rules-version", "hold", "-e", local.endpoints()), () -> printed);
         final long index = put(0, "a", "good");
         put(0, "a", "bad");
