@@ -184,7 +184,7 @@ public final class Archiver implements AutoCloseable
         {
             open(link.identity);
         }
-        beginning.onWork();
+        beginning.onWork(isCutOff);
         final boolean isLate = isAwaited() || link.lagNs >= PUBLISH_LAG_NS + staggerNs;
         if (null == end || isResting || nowNs - lookedNs >= LOOK_INTERVAL_NS || isLate && null != draft && !isCutOff &&
             log.tail.index() >= toIndex)
@@ -293,7 +293,9 @@ public final class Archiver implements AutoCloseable
     {
         if (beginning.settle(beginIndex))
         {
-            reportGap(beginning.expectedAfter() + 1, beginIndex);
+            reportGap(beginning.expectedAfter() + 1, beginIndex, "because it failed before it had a file, and now " +
+                "begins with a snapshot. No restore can reach them, unless another member adds them. Keep a new " +
+                "archive within reach from the first start");
         }
     }
 
@@ -334,7 +336,7 @@ public final class Archiver implements AutoCloseable
         draft = null;
         end = file;
         // The member purges the entries up to link.end, but the beginning of the history may still need them.
-        link.end = beginning.isSettled() ? file : ArchiveFile.ORIGIN;
+        link.end = beginning.isSettled() || link.firstIndex > 1 ? file : ArchiveFile.ORIGIN;
         changedNs = nowNs;
         isCutOff = false;
     }
@@ -343,17 +345,17 @@ public final class Archiver implements AutoCloseable
     {
         if (file.first() > end.last() + 1 && !ArchiveFile.ORIGIN.equals(end))
         {
-            reportGap(end.last() + 1, file.first() - 1);
+            reportGap(end.last() + 1, file.first() - 1, "and member " + member.id + " no longer has them. It goes " +
+                "on after them, but no restore can reach them. Keep the archive within reach, let all members share " +
+                "it, or raise ukehi.archive.backlog");
         }
     }
 
-    private void reportGap(final long firstIndex, final long lastIndex)
+    private void reportGap(final long firstIndex, final long lastIndex, final String explanation)
     {
         link.gapCount++;
         errors.onError(new ArchiveException("the archive " + history.path() + " lacks entries " + firstIndex + " to " +
-            lastIndex + ", and member " + member.id + " no longer has them. It goes on after them, but no restore " +
-            "can reach them. Keep the archive within reach, let all members share it, or raise ukehi.archive.backlog",
-            null));
+            lastIndex + ", " + explanation, null));
     }
 
     private IOException otherLog()

@@ -24,10 +24,14 @@ final class Beginning
         this.link = link;
     }
 
-    /** Notices an outage. The lag does not count while the member copies a snapshot, which may take long. */
-    void onWork()
+    /**
+     * Notices an outage.
+     *
+     * @param isCutOff whether the member waits for its own snapshot or copies it, so that a lag is not the archive's.
+     */
+    void onWork(final boolean isCutOff)
     {
-        hasWaited |= null != link.problem || null == link.hold && link.lagNs >= OUTAGE_LAG_NS;
+        hasWaited |= null != link.problem || !isCutOff && link.lagNs >= OUTAGE_LAG_NS;
     }
 
     /** Whether the member knows how the history begins, and has nothing to add before that. */

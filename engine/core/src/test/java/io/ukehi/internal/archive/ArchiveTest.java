@@ -565,14 +565,11 @@ class ArchiveTest
         assertTrue(errors.getLast().contains("does not lead to"), errors::toString);
     }
 
-    @Test
-    void shouldKeepItsLogUntilItHasAddedTheBeginning() throws IOException
+    private Member memberThatCannotWriteWhile(final AtomicBoolean isFull)
     {
-        beginAtASnapshot();
         final ArchiveDirectory files = new FileArchive(root.resolve("archive"));
-        final AtomicBoolean isFull = new AtomicBoolean(true);
         final ArchivePolicy policy = new ArchivePolicy(0, 0, 0, 1 << 20);
-        final Member member = new Member(2, policy, (ArchiveDirectory)Proxy.newProxyInstance(
+        return new Member(2, policy, (ArchiveDirectory)Proxy.newProxyInstance(
             getClass().getClassLoader(), new Class<?>[]{ArchiveDirectory.class}, (proxy, method, args) ->
             {
                 if (isFull.get() && "draft".equals(method.getName()))
@@ -581,11 +578,42 @@ class ArchiveTest
                 }
                 return method.invoke(files, args);
             }));
+    }
+
+    @Test
+    void shouldKeepItsLogUntilItHasAddedTheBeginning() throws IOException
+    {
+        beginAtASnapshot();
+        final AtomicBoolean isFull = new AtomicBoolean(true);
+        final Member member = memberThatCannotWriteWhile(isFull);
         assertEquals(ArchiveFile.ORIGIN, member.append(9, 100).work(1).work(2).link.end);
 
         isFull.set(false);
         assertEquals(9, member.work(3).link.end.last());
         assertEquals(List.of("1-3", "4-6", "7-9"), ranges());
+    }
+
+    @Test
+    void shouldNotTakeTheWaitForItsOwnSnapshotForAnOutage() throws IOException
+    {
+        final Member waiting = new Member(2, 1 << 20).append(2, 100);
+        waiting.link.firstIndex = 2;
+        waiting.link.expectedAfter = 2;
+        waiting.work(1).work(60);
+        beginAtASnapshot();
+
+        assertEquals(9, waiting.work(60).link.end.last());
+        assertEquals(List.of(), errors);
+    }
+
+    @Test
+    void shouldFollowAnArchiveThatItCannotWrite() throws IOException
+    {
+        threeFiles();
+        final Member member = memberThatCannotWriteWhile(new AtomicBoolean(true)).append(9, 100);
+        member.link.firstIndex = 4;
+
+        assertEquals(9, member.work(1).link.end.last());
     }
 
     @Test
