@@ -34,6 +34,7 @@ class RareSeedsTest
         "SIZES, 79003718, a learner's shared disk holds its small default for keys but not the cluster's use",
         "SIZES, 44046843273970, the log takes the room of a snapshot that has given way to the leader's",
         "SIZES, 71282491843498, the voter with the smallest shared disk restarts while the keys are near their limit",
+        "SIZES, 245515664514342, another program frees the disk of a member that is behind",
         "SIZES, 278712855196958, a follower has room neither for its snapshot nor for the entries that expire its keys",
         "UPGRADES, 73001093, a snapshot replaces the state of a member that is about to stop"})
     void shouldViolateNoRule(final SmallSimulation kind, final long seed, final String situation)

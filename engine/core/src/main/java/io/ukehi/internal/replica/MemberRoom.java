@@ -154,7 +154,14 @@ public final class MemberRoom implements LimitUse
             final long space = snapshots.retention.pollSpace();
             longestSnapshot = Math.max(longestSnapshot, Room.snapshotLengthFor(space, segmentLength));
             // A learner cannot wait for a whole period, because the leader promotes it by its first capacities.
-            followSpace(isPeriodOver || !raft.configuration().isVoter(config.nodeId) ? space : 0);
+            if (isPeriodOver || !raft.configuration().isVoter(config.nodeId))
+            {
+                followSpace(space);
+            }
+            else
+            {
+                followRegainedSpace();
+            }
             // Frequent snapshots allow no exact measurement, but the free bytes alone may hold all planned keys.
             final long freeShare = snapshots.retention.freeLength / plan.groups;
             if (isPeriodOver &&
@@ -190,6 +197,21 @@ public final class MemberRoom implements LimitUse
         }
         keysByPlan = Math.max(keysByPlan, offered);
         return keysCapacity();
+    }
+
+    /**
+     * Runs when a voter has caught up, and during an election. The voter must not call itself too small because of a
+     * measurement from before its absence. Other programs may have taken space again, so the latest measurement counts
+     * and not the greatest. A single measurement may be too low, so it only raises the capacity.
+     */
+    private void followRegainedSpace()
+    {
+        final long before = keysBySpace;
+        if (Long.MAX_VALUE != before)
+        {
+            followSpace(snapshots.retention.latestSpace);
+            keysBySpace = Math.max(before, keysBySpace);
+        }
     }
 
     /** Each change costs an entry, so the capacity keeps a distance from what fits. */

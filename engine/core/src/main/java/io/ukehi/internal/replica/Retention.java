@@ -72,6 +72,8 @@ final class Retention
     long reservedLength;
     /** Free bytes of the disk at the last look. */
     long freeLength = Long.MAX_VALUE;
+    /** This group's space by the last exact measurement; 0 if there is none, or the disk has been full since. */
+    long latestSpace;
     /** Null if the member has no archive. */
     ArchiveFeed archive;
 
@@ -146,12 +148,19 @@ final class Retention
         final long ownLength = log.diskLength() + store.diskLength();
         // Even a new free length is one look old, so it still includes the bytes that were written since then.
         final long ownLengthThen = Math.min(ownLength, lastOwnLength);
-        if (isFreeLengthNew && Long.MAX_VALUE != freeLength && 0 == staleLooks &&
-            freeLength >= policy.segmentLength() && ownLengthThen + freeLength > bestOwnLength + bestFreeLength)
+        if (freeLength < policy.segmentLength())
         {
-            bestOwnLength = ownLengthThen;
-            bestFreeLength = freeLength;
-            greatestSpace = Math.max(greatestSpace, ownLengthThen + freeLength);
+            latestSpace = 0;
+        }
+        else if (isFreeLengthNew && Long.MAX_VALUE != freeLength && 0 == staleLooks)
+        {
+            latestSpace = ownLengthThen + freeLength / groups;
+            if (ownLengthThen + freeLength > bestOwnLength + bestFreeLength)
+            {
+                bestOwnLength = ownLengthThen;
+                bestFreeLength = freeLength;
+                greatestSpace = Math.max(greatestSpace, ownLengthThen + freeLength);
+            }
         }
         lastOwnLength = ownLength;
     }
