@@ -49,6 +49,7 @@ class RareSeedsTest
         "73007427, a client sends a burst while a datagram is longer than the longest message",
         "121002805, users send bursts to members that are far apart and accept one command at a time",
         "52058780511460, each term ends before a small follower has declined a long snapshot often enough",
+        "165435707566819, a client's machine gets a new address just before the client first reaches the leader",
         "200914234252119, a follower answers a delayed offer of a snapshot after it has answered a later one",
         "270417487968179, unused names fill the memory for replies while other clients have all sessions"})
     void shouldViolateNoRuleInAWholeCluster(final long seed, final String situation)

@@ -26,6 +26,7 @@ public final class LeaderLink
     /** Factor for the interval of Connects to a member that has no room for this client. */
     private static final int PAUSE = 10;
 
+    private final ClientTransport transport;
     private final Members members;
     private final RequestPublisher requests;
     private final ClientCounts counts;
@@ -45,6 +46,7 @@ public final class LeaderLink
         final ClientCounts counts,
         final long nowNs)
     {
+        this.transport = transport;
         this.clusters = clusters;
         this.counts = counts;
         members = transport.members();
@@ -191,6 +193,8 @@ public final class LeaderLink
     /** Sends a Connect unless one was sent recently. Returns false, because the member is not open yet. */
     private boolean urge(final Member member, final long nowNs)
     {
+        // A request waits for this member, which may send its answers to an address that this machine has lost.
+        transport.doubtAddress();
         final long waitNs = clusters.isForeign(member) ? standbyIntervalNs :
             0 == member.pause ? standbyIntervalNs / STANDBY_FACTOR : PAUSE * standbyIntervalNs;
         if ((!member.isUrged || nowNs - member.urgedNs >= waitNs) && requests.connect(member, 0))

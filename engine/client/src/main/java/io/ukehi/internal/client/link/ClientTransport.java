@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class ClientTransport implements AutoCloseable
 {
-    /** Interval between checks of this machine's address while no member is heard. */
+    /** Minimum interval between checks of this machine's address. */
     private static final long ADDRESS_CHECK_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final ClientPort port;
@@ -29,6 +29,8 @@ public final class ClientTransport implements AutoCloseable
     private final MessageAssembler assembler;
     private final Member.Streams streams;
     private long addressCheckedNs;
+    /** Whether a check of the address is due although a member is heard. */
+    private boolean isAddressInDoubt;
     private boolean isLost;
 
     /** @throws RuntimeException if there is no media driver. */
@@ -100,7 +102,8 @@ public final class ClientTransport implements AutoCloseable
     /**
      * Lets the port do its work, and goes on with connections that are not open yet.
      *
-     * @param isSilent whether no member is heard. Only then does this method check the port and the address.
+     * @param isSilent whether no member is heard. Only then does this method check the port. Without silence, it
+     *                 checks the address only after {@link #doubtAddress()}.
      */
     public int doWork(final boolean isSilent, final long nowNs)
     {
@@ -110,8 +113,9 @@ public final class ClientTransport implements AutoCloseable
         {
             return 0;
         }
-        if (isSilent && nowNs - addressCheckedNs >= ADDRESS_CHECK_NS)
+        if ((isSilent || isAddressInDoubt) && nowNs - addressCheckedNs >= ADDRESS_CHECK_NS)
         {
+            isAddressInDoubt = false;
             addressCheckedNs = nowNs;
             if (hasMoved())
             {
@@ -128,6 +132,15 @@ public final class ClientTransport implements AutoCloseable
             port.onWork();
         }
         return work;
+    }
+
+    /**
+     * Asks for one check of this machine's address. The leader may know the present address while other members have an
+     * old one. A check allocates and calls the kernel, so a client with a leader makes none without a reason.
+     */
+    public void doubtAddress()
+    {
+        isAddressInDoubt = true;
     }
 
     /** Whether a member would have to answer at another address than the one that it was told. */
@@ -164,8 +177,24 @@ public final class ClientTransport implements AutoCloseable
         if (null == member.responseChannel)
         {
             member.responseChannel = port.responseChannel(member.endpoint);
+            if (null != member.responseChannel && isAnyToldOtherThan(member.responseChannel))
+            {
+                doubtAddress();
+            }
         }
         return member.responseChannel;
+    }
+
+    private boolean isAnyToldOtherThan(final String channel)
+    {
+        for (final Member member : members.all())
+        {
+            if (null != member.responseChannel && !channel.equals(member.responseChannel))
+            {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override
