@@ -173,7 +173,7 @@ public final class ConsistentHashRing
         return virtualNodes;
     }
 
-    /** Returns the hash of a numeric key, as 8 bytes in little-endian order, for {@link RingMove#contains}. */
+    /** Returns the hash of a numeric key, as 8 bytes in little-endian order. */
     public static long hashOf(final long key)
     {
         return XxHash64.hash(key);
@@ -198,14 +198,20 @@ public final class ConsistentHashRing
         return nodeAt(hashOf(key));
     }
 
+    /** Returns the node of a key, which is hashed as UTF-8. Unlike the other lookups, this one allocates. */
+    public RingNode nodeFor(final String key)
+    {
+        return nodeAt(hashOf(key));
+    }
+
     /** Returns the node of a key in a buffer. */
     public RingNode nodeFor(final DirectBuffer buffer, final int offset, final int length)
     {
         return nodeAt(hashOf(buffer, offset, length));
     }
 
-    /** Returns the node to which a hash belongs. */
-    public RingNode nodeAt(final long hash)
+    /** The node to which a hash belongs. No public method takes a hash, because a numeric key would pass for one. */
+    RingNode nodeAt(final long hash)
     {
         return nodes[ownerAt(hash)];
     }
@@ -311,8 +317,9 @@ public final class ConsistentHashRing
 
     /**
      * Returns the ranges of hashes whose node differs between this ring and the next, in ascending order, each as long
-     * as possible. Nodes with the same name count as the same node. A key moves if one of the ranges contains its
-     * {@link #hashOf(long) hash}. A ring without nodes has no keys, so nothing moves from it.
+     * as possible. Nodes with the same name count as the same node. A key moves if one of the ranges
+     * {@linkplain RingMove#containsKey(long) contains it}. A ring without nodes has no keys, so nothing moves from
+     * it.
      *
      * @throws IllegalArgumentException if only the next ring has no node.
      */

@@ -1,5 +1,7 @@
 package io.ukehi.partition;
 
+import org.agrona.DirectBuffer;
+
 /**
  * A range of hashes that moves from one node to another when a ring changes: those greater than {@code after}, up to
  * and including {@code upTo}. Hashes are unsigned, and 0 follows the highest, so {@code upTo} may be the lower one. If
@@ -14,12 +16,25 @@ public record RingMove(long after, long upTo, RingNode from, RingNode to)
 {
     private static final double RING = 0x1p64;
 
-    /**
-     * Whether a hash is in the range.
-     *
-     * @param hash the result of {@link ConsistentHashRing#hashOf(long)}, and never a numeric key itself.
-     */
-    public boolean contains(final long hash)
+    /** Whether a numeric key moves with this range. */
+    public boolean containsKey(final long key)
+    {
+        return containsHash(ConsistentHashRing.hashOf(key));
+    }
+
+    /** Whether a key, which is hashed as UTF-8, moves with this range. */
+    public boolean containsKey(final String key)
+    {
+        return containsHash(ConsistentHashRing.hashOf(key));
+    }
+
+    /** Whether a key in a buffer moves with this range. */
+    public boolean containsKey(final DirectBuffer buffer, final int offset, final int length)
+    {
+        return containsHash(ConsistentHashRing.hashOf(buffer, offset, length));
+    }
+
+    boolean containsHash(final long hash)
     {
         return Long.compareUnsigned(hash - after - 1, upTo - after - 1) <= 0;
     }

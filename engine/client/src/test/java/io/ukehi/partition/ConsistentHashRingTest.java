@@ -20,7 +20,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.function.LongPredicate;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -323,7 +322,7 @@ class ConsistentHashRingTest
             for (final RingMove move : moves)
             {
                 assertNotEquals(move.from().name(), move.to().name());
-                assertTrue(move.contains(move.upTo()));
+                assertTrue(move.containsHash(move.upTo()));
                 share += move.share();
             }
             assertTrue(share <= 1 + 1e-9, "ranges do not overlap");
@@ -332,7 +331,7 @@ class ConsistentHashRingTest
                 // Ends of ranges now and then.
                 final long hash = moves.isEmpty() || random.nextBoolean() ? random.nextLong() :
                     moves.get(random.nextInt(moves.size())).upTo() + random.nextInt(-1, 2);
-                final List<RingMove> found = moves.stream().filter(move -> move.contains(hash)).toList();
+                final List<RingMove> found = moves.stream().filter(move -> move.containsHash(hash)).toList();
                 final String from = before.nodeAt(hash).name();
                 final String to = after.nodeAt(hash).name();
                 assertEquals(from.equals(to) ? List.of() : List.of(from + to),
@@ -363,7 +362,7 @@ class ConsistentHashRingTest
         assertEquals(1, moves.getFirst().share(), 1e-12);
         for (final long hash : new long[]{0, 1, -1, Long.MIN_VALUE, moves.getFirst().upTo()})
         {
-            assertTrue(moves.getFirst().contains(hash));
+            assertTrue(moves.getFirst().containsHash(hash));
         }
     }
 
@@ -382,17 +381,23 @@ class ConsistentHashRingTest
     }
 
     @Test
-    void shouldHaveTheHashesOfExactlyTheMovedKeysInItsMoves()
+    void shouldHaveExactlyTheMovedKeysInItsMoves()
     {
         final KeyRouter<String> before = new KeyRouter<>(ring(3), RingNode::name);
         final KeyRouter<String> after = new KeyRouter<>(ring(4), RingNode::name);
         final List<RingMove> moves = before.ring().diff(after.ring());
-        final LongPredicate isMoved = hash -> moves.stream().anyMatch(move -> move.contains(hash));
-        for (long key = 0; key < 1000; key++)
+        for (long i = 0; i < 1000; i++)
         {
+            final long key = i;
             final String text = "caf\u00e9 " + key;
-            assertEquals(!before.route(key).equals(after.route(key)), isMoved.test(ConsistentHashRing.hashOf(key)));
-            assertEquals(!before.route(text).equals(after.route(text)), isMoved.test(ConsistentHashRing.hashOf(text)));
+            final UnsafeBuffer bytes = new UnsafeBuffer(("_" + text).getBytes(UTF_8));
+            final boolean isTextMoved = !before.route(text).equals(after.route(text));
+            assertEquals(!before.route(key).equals(after.route(key)),
+                moves.stream().anyMatch(move -> move.containsKey(key)));
+            assertEquals(isTextMoved, moves.stream().anyMatch(move -> move.containsKey(text)));
+            assertEquals(isTextMoved,
+                moves.stream().anyMatch(move -> move.containsKey(bytes, 1, bytes.capacity() - 1)));
+            assertEquals(before.route(text), before.ring().nodeFor(text).name());
         }
     }
 
@@ -434,16 +439,16 @@ class ConsistentHashRingTest
         final RingNode a = new RingNode("a");
         final RingNode b = new RingNode("b");
         final RingMove move = new RingMove(10, 12, a, b);
-        assertFalse(move.contains(10));
-        assertTrue(move.contains(11));
-        assertTrue(move.contains(12));
-        assertFalse(move.contains(13));
+        assertFalse(move.containsHash(10));
+        assertTrue(move.containsHash(11));
+        assertTrue(move.containsHash(12));
+        assertFalse(move.containsHash(13));
         final RingMove around = new RingMove(-2, 1, a, b);
-        assertFalse(around.contains(-2));
-        assertTrue(around.contains(-1));
-        assertTrue(around.contains(0));
-        assertTrue(around.contains(1));
-        assertFalse(around.contains(2));
+        assertFalse(around.containsHash(-2));
+        assertTrue(around.containsHash(-1));
+        assertTrue(around.containsHash(0));
+        assertTrue(around.containsHash(1));
+        assertFalse(around.containsHash(2));
         assertEquals(0.5, new RingMove(0, Long.MIN_VALUE, a, b).share(), 1e-12);
     }
 }

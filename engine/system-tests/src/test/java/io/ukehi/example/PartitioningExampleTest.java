@@ -95,7 +95,7 @@ class PartitioningExampleTest
         for (final List<String> row : rows("| key | hash | node |"))
         {
             assertEquals(row.get(1), hex(hash(row.get(0), 0)), row::toString);
-            assertEquals(row.get(2), ring.nodeAt(hash(row.get(0), 0)).name(), row::toString);
+            assertEquals(row.get(2), ring.nodeFor(row.get(0)).name(), row::toString);
         }
     }
 
@@ -127,7 +127,7 @@ class PartitioningExampleTest
         for (int i = 0; i < 200; i++)
         {
             store.put("order " + i, "value " + i);
-            counts.merge(store.ring().nodeAt(hash("order " + i, 0)).name(), 1, Integer::sum);
+            counts.merge(store.ring().nodeFor("order " + i).name(), 1, Integer::sum);
         }
         assertEquals(2, counts.size());
         for (int i = 0; i < 200; i++)
@@ -156,7 +156,7 @@ class PartitioningExampleTest
             assertEquals(count, alone.scan("order ", 1000).size());
             for (int i = 0; i < 200; i++)
             {
-                final boolean isHere = name.equals(store.ring().nodeAt(hash("order " + i, 0)).name());
+                final boolean isHere = name.equals(store.ring().nodeFor("order " + i).name());
                 assertEquals(isHere ? "value " + i : null, alone.get("order " + i));
             }
         }
@@ -171,7 +171,7 @@ class PartitioningExampleTest
             2, 1, "1=localhost:" + ports[0] + ":" + ports[1], directory.resolve("data").toString()))
         {
             GroupsExample.put("1=localhost:" + ports[1], "key", "value");
-            final int groupId = GroupClients.groupOf(GroupClients.ring(2).nodeAt(hash("key", 0)));
+            final int groupId = GroupClients.groupOf(GroupClients.ring(2).nodeFor("key"));
             assertTrue(groups.group(groupId).counter(NodeCounters.Kind.APPLIED_INDEX) >
                 groups.group(1 - groupId).counter(NodeCounters.Kind.APPLIED_INDEX));
         }
@@ -189,11 +189,10 @@ class PartitioningExampleTest
         for (int i = 0; i < 3000; i++)
         {
             final String key = "order " + i;
-            final long hash = ConsistentHashRing.hashOf(key);
-            final Optional<RingMove> move = moves.stream().filter(range -> range.contains(hash)).findFirst();
+            final Optional<RingMove> move = moves.stream().filter(range -> range.containsKey(key)).findFirst();
             if (move.isEmpty())
             {
-                assertSame(two.nodeAt(hash), three.nodeAt(hash));
+                assertSame(two.nodeFor(key), three.nodeFor(key));
             }
             else
             {
