@@ -55,7 +55,7 @@
     </sbe:message>
 
     <sbe:message name="SettleEntry" id="8" description="Follows a SessionCommandEntry in a request for the final outcome of a key. The key's 1 to 255 bytes fill the rest of the payload">
-        <field name="firstSentNs" id="1" type="int64" description="When the key was first sent, in nanoseconds since the epoch by the client's clock; 0 if the client only knows that this was within the retention"/>
+        <field name="firstSentNs" id="1" type="int64" description="When the key was first sent, in nanoseconds since the epoch by the client's clock; 0 if the client does not know"/>
         <field name="ageNs" id="2" type="int64" description="How long before this request that was, by the same clock; 0 or more"/>
     </sbe:message>
 

@@ -1,8 +1,9 @@
 package io.ukehi.once;
 
 /**
- * The final outcome of a {@link RequestKey}. It does not change while the cluster keeps the key. With security, it says
- * nothing about the same key of a client with another name in its certificate.
+ * The final outcome of a {@link RequestKey}. It does not change while the cluster keeps the key, but the cluster may
+ * be able to tell it only to a caller that gives the key's time. With security, it says nothing about the same key of
+ * a client with another name in its certificate.
  */
 public sealed interface Settlement
 {
@@ -30,14 +31,14 @@ public sealed interface Settlement
     }
 
     /**
-     * The cluster cannot tell. The key was first sent before the oldest key that the cluster still has, or before a
-     * restore or a take-over that may have lost its command. The key is now barred too.
+     * The cluster cannot tell. The key may have been first sent before an applied key that the cluster has forgotten,
+     * or before a restore or a take-over that may have lost its command. The key is now barred too. A caller that has
+     * given no time may ask again with one.
      * <p>
      * The cluster compares the caller's time of the first attempt with its own time, and allows for clocks that differ
      * by 30 s, or by a quarter of the retention if that is less. If cluster time is further behind the caller's clock,
      * and the request to settle is also delayed by more than that, a forgotten key can be reported as
-     * {@link NeverApplied}. For one retention after a restore, a caller that gives no time gets {@code Forgotten} for
-     * every key that the cluster does not have.
+     * {@link NeverApplied}.
      */
     record Forgotten() implements Settlement
     {

@@ -151,7 +151,7 @@ public final class AsyncClient implements AutoCloseable
         return submitter.add(CommandHead.of(key), command.clone(), own(timeout), Results::keyed);
     }
 
-    /** As {@link UkehiClient#settle(RequestKey)}, for a key that was first sent within the retention. */
+    /** As {@link UkehiClient#settle(RequestKey)}, for a key of unknown age. */
     public CompletableFuture<Settlement> settle(final RequestKey key)
     {
         return submitter.add(CommandHead.settling(key, null), new byte[0], null, Results::settlement);

@@ -641,8 +641,8 @@ public final class UkehiClient implements AutoCloseable
     }
 
     /**
-     * As {@link #settle(RequestKey, Instant)}, for a key that was first sent within the retention,
-     * {@code ukehi.keys.retention}. For an older key the answer {@link Settlement.NeverApplied} may be wrong.
+     * As {@link #settle(RequestKey, Instant)}, for a key of unknown age. Once the cluster has forgotten or lost any
+     * applied key, it answers {@link Settlement.Forgotten} for each key that it does not have.
      */
     public Settlement settle(final RequestKey key)
     {

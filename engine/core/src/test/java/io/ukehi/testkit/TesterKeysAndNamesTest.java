@@ -85,6 +85,26 @@ class TesterKeysAndNamesTest
     }
 
     @Test
+    void shouldCallAKeyWithoutATimeNeverAppliedOnlyWhileNoAppliedKeyIsForgotten()
+    {
+        final RequestKey recent = RequestKey.of("recent");
+        assertEquals(new Settlement.NeverApplied(), tester.settle(RequestKey.of("barred")));
+        tester.advance(Duration.ofHours(2));
+        assertEquals(new Settlement.NeverApplied(), tester.settle(RequestKey.of("after a forgotten bar")));
+
+        final Instant sent = tester.now();
+        tester.apply(KEY, ONE);
+        tester.advance(Duration.ofHours(3));
+        assertEquals(new Settlement.Forgotten(), tester.settle(KEY));
+        assertEquals(new Settlement.Forgotten(), tester.settle(recent));
+
+        tester.restart();
+        assertEquals(new Settlement.Forgotten(), tester.settle(KEY, sent));
+        assertEquals(new Settlement.NeverApplied(), tester.settle(recent, tester.now()));
+        assertThrows(IllegalStateException.class, () -> tester.apply(recent, ONE));
+    }
+
+    @Test
     void shouldTellASuccessorTheLastNumberAndTheNewestReplyAfterASnapshot()
     {
         assertThrows(IllegalStateException.class, () -> tester.apply(1, ONE));

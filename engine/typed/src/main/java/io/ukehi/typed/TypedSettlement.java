@@ -3,7 +3,7 @@ package io.ukehi.typed;
 import io.ukehi.once.Settlement;
 
 /**
- * The outcome of a request key at a {@link TypedMachine}. It does not change while the cluster keeps the key.
+ * The outcome of a request key at a {@link TypedMachine}. It is as final as a {@link Settlement}.
  *
  * @param <R> the type of the replies.
  */

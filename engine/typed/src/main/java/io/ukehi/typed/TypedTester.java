@@ -70,10 +70,16 @@ public final class TypedTester<C, Q, R> implements AutoCloseable
             () -> Envelope.open(tester.apply(key, codecs().commands().encode(command)), codecs().replies()));
     }
 
-    /** Finds the outcome of a key that was first sent within the last hour, and bars the key if it is new. */
+    /** Finds the outcome of a key of unknown age, and bars the key if it is new. */
     public TypedSettlement<R> settle(final RequestKey key)
     {
         return Envelope.open(tester.settle(key), codecs().replies());
+    }
+
+    /** As {@link #settle(RequestKey)}, for a key that was first sent at a cluster time: see {@link #now()}. */
+    public TypedSettlement<R> settle(final RequestKey key, final Instant firstSentAt)
+    {
+        return Envelope.open(tester.settle(key, firstSentAt), codecs().replies());
     }
 
     /**

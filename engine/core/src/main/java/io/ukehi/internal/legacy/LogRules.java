@@ -12,13 +12,16 @@ package io.ukehi.internal.legacy;
  * @param stopsKeysBetweenTerms the time between two terms does not count towards the retention of request keys.
  * @param hasIdJumps            unique ids jump where a restore or a recovery of the quorum has skipped terms.
  * @param hasTimedTerms         unique ids follow timed terms, and a short skip of those counts as a loss of entries.
+ * @param doubtsKeysWithoutTime a request to settle that gives no time may be about a key of any age, and only the keys
+ *                              of applied commands count as forgotten.
  */
 public record LogRules(
     boolean hasReplyReleases,
     boolean hasChecks,
     boolean stopsKeysBetweenTerms,
     boolean hasIdJumps,
-    boolean hasTimedTerms)
+    boolean hasTimedTerms,
+    boolean doubtsKeysWithoutTime)
 {
     /** The protocol of an empty log, and of the configurations that releases before 0.5.0 have written. */
     public static final int UNNAMED = 0;
@@ -38,7 +41,7 @@ public record LogRules(
     public static LogRules of(final int protocol, final boolean hasReplyLimit)
     {
         return new LogRules(hasReplyLimit, protocol >= WITH_CHECKS, protocol >= WITH_CHECKS,
-            protocol >= WITH_ID_JUMPS, protocol >= WITH_TIMED_TERMS);
+            protocol >= WITH_ID_JUMPS, protocol >= WITH_TIMED_TERMS, protocol > WITH_TIMED_TERMS);
     }
 
     /** Whether a configuration may name this protocol. After a later one, this release would misread the entries. */

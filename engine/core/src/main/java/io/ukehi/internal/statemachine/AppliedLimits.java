@@ -142,6 +142,7 @@ public final class AppliedLimits
         timers.limit(agreed.timerLimit());
         replies.agree(agreed.replyLimit());
         keys.agree(agreed.keys());
+        keys.doubtsKeysWithoutTime = agreed.logRules().doubtsKeysWithoutTime();
         final long maxBytes = agreed.stateLimit();
         if (maxBytes != stateLimit)
         {

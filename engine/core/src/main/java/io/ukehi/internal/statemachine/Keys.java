@@ -22,8 +22,9 @@ import java.util.concurrent.TimeUnit;
  * retention. Only there can cluster time leap, after all members were down, and the log does not tell a wrong clock
  * from a long outage. After an outage, clients repeat their requests.
  * <p>
- * <b>Absence.</b> A key that is not in the table was never applied, unless it was first sent before the newest key that
- * was forgotten, or before a restore or a recovery of the quorum. Both of these skip {@link Terms}.
+ * <b>Absence.</b> A key that is not in the table was never applied, unless it was first sent before the newest applied
+ * key that was forgotten, or before a restore or a recovery of the quorum. Both of these skip {@link Terms}. A key of
+ * unknown age may have been sent before all of that.
  * <p>
  * Duty-cycle thread.
  * <p>
@@ -46,7 +47,9 @@ public final class Keys
     private KeyTable table;
     private long seed;
     private KeyTerms terms = KeyTerms.NONE;
-    /** Cluster time of the newest key that was forgotten; 0 if none was. */
+    /** The rule of {@link io.ukehi.internal.legacy.LogRules} that is in force. */
+    boolean doubtsKeysWithoutTime;
+    /** Cluster time of the newest applied key that was forgotten; 0 if none was. */
     long forgottenNs;
     /** Cluster time at which the cluster went on after it may have lost entries; 0 if it never has. */
     long lostNs;
@@ -147,7 +150,10 @@ public final class Keys
     {
         for (int i = 0; i < maxCount && hasExpired(nowNs); i++)
         {
-            forgottenNs = table.timeNs(table.oldest()) + skippedNs;
+            if (!doubtsKeysWithoutTime || Verdict.APPLIED == table.verdict(table.oldest()))
+            {
+                forgottenNs = table.timeNs(table.oldest()) + skippedNs;
+            }
             table.dropOldest();
         }
     }
@@ -172,7 +178,7 @@ public final class Keys
     /**
      * Whether a key that is not in the table may have been applied all the same.
      *
-     * @param firstSentNs by the client's clock; 0 if the client only knows that it was within the retention.
+     * @param firstSentNs by the client's clock; 0 if the client does not know.
      * @param ageNs       how long before its request that was.
      */
     boolean mayHaveLost(final long nowNs, final long firstSentNs, final long ageNs)
@@ -180,8 +186,8 @@ public final class Keys
         final long completeSinceNs = Math.max(forgottenNs, lostNs);
         if (0 == completeSinceNs || 0 == firstSentNs)
         {
-            // A forgotten key is within the retention only if that was raised since.
-            return 0 != completeSinceNs && nowNs - completeSinceNs <= terms.retentionNs();
+            // An old log takes a key without a time to be within the retention.
+            return 0 != completeSinceNs && (doubtsKeysWithoutTime || nowNs - completeSinceNs <= terms.retentionNs());
         }
         // The first estimate is late if cluster time is behind the client's clock, the second if the request was slow.
         final long sentNs = Math.max(0, Math.min(firstSentNs, nowNs - Math.max(0, ageNs)));

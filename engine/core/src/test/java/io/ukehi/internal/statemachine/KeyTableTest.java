@@ -187,7 +187,7 @@ class KeyTableTest
     }
 
     @Test
-    void shouldNotCallAForgottenKeyNeverAppliedAfterTheRetentionWasRaised()
+    void shouldTakeAKeyWithoutATimeToBeWithinTheRetentionInAnOldLog()
     {
         keys.agree(new KeyTerms(1 << 20, 100));
         add("k", NO_OWNER, NO_OWNER);

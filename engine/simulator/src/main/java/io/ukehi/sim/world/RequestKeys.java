@@ -233,14 +233,16 @@ final class RequestKeys
     private boolean keepsFate(final Request request, final ReplyCode fate)
     {
         request.fate = null == request.fate ? fate : request.fate;
-        return fate == request.fate || !isKept(request, request.sinceNs);
+        // Whoever gives no time may be told less than the others.
+        final boolean isToldLess =
+            request.isSettledWithoutTime && ReplyCode.COMMITTED != fate && ReplyCode.COMMITTED != request.fate;
+        return fate == request.fate || isToldLess || !isKept(request, request.sinceNs);
     }
 
     /** The cluster can tell the age of a key unless its time is behind the client's clock and the request is slow. */
     private boolean mayBeMissed(final Request request, final Call applied)
     {
         final long lateNs = applied.clusterTimeNs + least.retentionNs() / 4;
-        return request.isSettledWithoutTime ||
-            request.firstSentNs > lateNs && appliedNs - request.settledAgeNs > lateNs;
+        return request.firstSentNs > lateNs && appliedNs - request.settledAgeNs > lateNs;
     }
 }

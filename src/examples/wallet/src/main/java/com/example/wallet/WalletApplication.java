@@ -14,6 +14,9 @@ import io.ukehi.once.RequestKey;
 import io.ukehi.typed.TypedClient;
 import io.ukehi.typed.TypedReply;
 import io.ukehi.typed.TypedSettlement;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.Optional;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.Bean;
@@ -45,8 +48,9 @@ public class WalletApplication
             .POST("/captures", r -> send(wallet, r.body(Capture.class)))
             .GET("/accounts/{id}", r -> ok().body(wallet.query(new Balance(r.pathVariable("id"))).join().value()))
             .GET("/totals", r -> ok().body(wallet.query(new Totals()).join().value()))
-            .DELETE("/outcomes/{key}", r -> settle(wallet, r.pathVariable("key")))
+            .DELETE("/outcomes/{key}", r -> settle(wallet, r.pathVariable("key"), r.param("since")))
             .onError(IllegalArgumentException.class, (error, r) -> badRequest().body(error.getMessage()))
+            .onError(DateTimeException.class, (error, r) -> badRequest().body(error.getMessage()))
             .build();
     }
 
@@ -56,10 +60,14 @@ public class WalletApplication
         return ok().body(new Outcome("OK", reply.value(), reply.isRepeated()));
     }
 
-    /** Within a day of the first attempt, the answer is final: a request that is still on its way is refused. */
-    private static ServerResponse settle(final TypedClient<Command, Query, Result> wallet, final String key)
+    /** Refuses a request that is still on its way. The time of its first attempt rules out that it was forgotten. */
+    private static ServerResponse settle(
+        final TypedClient<Command, Query, Result> wallet, final String key, final Optional<String> since)
     {
-        return ok().body(switch (wallet.settle(RequestKey.of(key)).join())
+        final RequestKey request = RequestKey.of(key);
+        final TypedSettlement<Result> settlement =
+            (since.isEmpty() ? wallet.settle(request) : wallet.settle(request, Instant.parse(since.get()))).join();
+        return ok().body(switch (settlement)
         {
             case TypedSettlement.Applied<Result> applied -> new Outcome("OK", applied.value(), true);
             case TypedSettlement.Declined<Result> declined -> new Outcome(declined.refusal().getMessage(), null, true);

@@ -9,6 +9,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Instant;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -67,7 +68,8 @@ class WalletApplicationTest
     @Test
     void shouldNeverApplyARequestThatWasGivenUp() throws Exception
     {
-        expect(200, "'status':'ABANDONED'", "DELETE /outcomes/d2", "");
+        expect(200, "'status':'ABANDONED'", "DELETE /outcomes/d2?since=" + Instant.now(), "");
+        expect(400, "yesterday", "DELETE /outcomes/d2?since=yesterday", "");
         expect(410, "Key settled", "POST /deposits", "{'key':'d2','account':'bob','amount':1}");
         expect(422, "NO_SUCH_ACCOUNT", "GET /accounts/bob", "");
     }

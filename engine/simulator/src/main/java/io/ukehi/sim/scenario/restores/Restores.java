@@ -55,8 +55,11 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  */
 public final class Restores implements Simulation, ReplicaListener, ClientPresence
 {
-    /** @param owner null for a client without a certificate. */
-    private record Kept(String owner, int key, long timeNs, Verdict verdict, long index)
+    /**
+     * @param owner       null for a client without a certificate.
+     * @param isAgeWanted whether the key was called forgotten at a request without a time.
+     */
+    private record Kept(String owner, int key, long timeNs, Verdict verdict, long index, boolean isAgeWanted)
     {
         boolean isSeenBy(final String client, final int sought)
         {
@@ -146,7 +149,8 @@ public final class Restores implements Simulation, ReplicaListener, ClientPresen
         digest = SimRandom.mix(digest ^ nowNs) + log.lastIndex() * 31 + log.lastTerm();
         while (!table.isEmpty() && nowNs - table.getFirst().timeNs > retentionNs)
         {
-            forgottenNs = table.removeFirst().timeNs;
+            final Kept oldest = table.removeFirst();
+            forgottenNs = Verdict.APPLIED == oldest.verdict ? oldest.timeNs : forgottenNs;
         }
         check(replica.keys().count() == table.size(), "a member has each key for the retention, and no longer");
     }
@@ -181,7 +185,7 @@ public final class Restores implements Simulation, ReplicaListener, ClientPresen
             ": " + verdict);
 
         final Kept kept = table.stream().filter(other -> other.isSeenBy(owner, key)).findFirst().orElse(null);
-        if (null != kept)
+        if (null != kept && !(isSettle && kept.isAgeWanted))
         {
             check(index == kept.index && verdict == (Verdict.APPLIED == kept.verdict ? Verdict.REPEATED : kept.verdict),
                 "a client finds its own key");
@@ -189,20 +193,23 @@ public final class Restores implements Simulation, ReplicaListener, ClientPresen
         }
         check(isSettle ? Verdict.KEY_BARRED == verdict || Verdict.KEY_FORGOTTEN == verdict : Verdict.APPLIED == verdict,
             "a client neither reads nor meets the key of another certificate's name");
-        table.add(new Kept(owner, key, nowNs, verdict, index));
+        if (null == kept)
+        {
+            table.add(new Kept(owner, key, nowNs, verdict, index, !hasTime && Verdict.KEY_FORGOTTEN == verdict));
+        }
         if (!isSettle)
         {
             applied.add(table.getLast());
         }
         else if (Verdict.KEY_BARRED == verdict)
         {
-            check(!hasTime && nowNs - sentNs > retentionNs ||
-                applied.stream().noneMatch(other -> other.isSeenBy(owner, key)),
+            check(applied.stream().noneMatch(other -> other.isSeenBy(owner, key)),
                 "a key that was applied, and then lost or forgotten, is not called never applied");
         }
         else
         {
-            check(hasTime ? sentNs - retentionNs / 2 <= Math.max(lostNs, forgottenNs) : nowNs - lostNs <= retentionNs,
+            final long completeSinceNs = Math.max(lostNs, forgottenNs);
+            check(hasTime ? sentNs - retentionNs / 2 <= completeSinceNs : 0 != completeSinceNs,
                 "a key is called forgotten only if the cluster may have lost or forgotten it");
         }
     }
@@ -314,7 +321,8 @@ public final class Restores implements Simulation, ReplicaListener, ClientPresen
     /** The time between two terms does not count towards the retention. */
     private void skip(final long gapNs)
     {
-        table.replaceAll(kept -> new Kept(kept.owner, kept.key, kept.timeNs + gapNs, kept.verdict, kept.index));
+        table.replaceAll(kept ->
+            new Kept(kept.owner, kept.key, kept.timeNs + gapNs, kept.verdict, kept.index, kept.isAgeWanted));
         forgottenNs += 0 == forgottenNs ? 0 : gapNs;
         lostNs += 0 == lostNs ? 0 : gapNs;
     }

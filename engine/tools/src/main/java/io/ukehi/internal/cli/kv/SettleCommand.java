@@ -29,7 +29,7 @@ public final class SettleCommand extends ClusterCommand
 
     @Option(names = "--age", paramLabel = "TIME", converter = TtlConverter.class,
         description = "The key was first sent at most this long ago: a number with ms, s, m, h or d. Without it, " +
-            "you promise that the key was first sent within ukehi.keys.retention.")
+            "the outcome of a missing key is unknown as soon as the cluster has forgotten or lost any key.")
     private Long ageNs;
 
     /** The key does not say to which group its command went, so this asks all of them. */
@@ -53,8 +53,8 @@ public final class SettleCommand extends ClusterCommand
         }
         if (isForgotten)
         {
-            output.print("unknown: the cluster may have forgotten or lost this key, and has now barred it",
-                "outcome", "forgotten");
+            output.print("unknown: the cluster may have forgotten or lost this key, and has now barred it" +
+                (null == ageNs ? ". If the key is recent, ask again with --age" : ""), "outcome", "forgotten");
             return ClusterOptions.EXIT_UNKNOWN;
         }
         printNeverApplied(cluster.given().securityDirectoryName());
