@@ -123,6 +123,7 @@
                                     <conffile>true</conffile>
                                     <mapper><type>perm</type><prefix>/etc/ukehi</prefix></mapper>
                                 </data>
+                                <data><type>template</type><paths><path>/etc/ukehi/security</path></paths></data>
                                 <data>
                                     <type>file</type><src>${project.basedir}/../main/dist/ukehi.service</src>
                                     <mapper><type>perm</type><prefix>/usr/lib/systemd/system</prefix></mapper>

@@ -1,4 +1,8 @@
 # Three members with a disk each. Before you apply it, set the image, and the storage that the members need.
+# The pods wait for the secret with their certificate, which is valid for ten years. They pick up a renewed secret
+# without a restart. Give pki/app to your clients.
+#   ukehi certificates pki cluster:member app:write
+#   kubectl create secret generic ukehi --from-file=pki/cluster
 apiVersion: v1
 kind: Service
 metadata:
@@ -9,8 +13,8 @@ spec:
   clusterIP: None
   publishNotReadyAddresses: true
   selector: {app: ukehi}
-  # Clients use UDP port 9101. It is open but not listed here, because "kubectl apply" confuses two entries that have
-  # the same port number.
+  # Members use port 9001 and clients use port 9101, each with both UDP and TCP. All four are open, but two are not
+  # listed here, because "kubectl apply" confuses two entries that have the same port number.
   ports:
     - {name: peers, port: 9001, protocol: UDP}
     - {name: http, port: 9101, protocol: TCP}
@@ -55,11 +59,8 @@ spec:
             - name: UKEHI_MEMBERS
               value: 1=ukehi-0.ukehi:9001:9101,2=ukehi-1.ukehi:9001:9101,3=ukehi-2.ukehi:9001:9101
             - {name: UKEHI_HTTP_ENDPOINT, value: 0.0.0.0}
-            # To turn security on, create the secret with these commands, allow TCP to 9001 and 9101, and uncomment
-            # the variable. Pods pick up a renewed secret without a restart.
-            #   ukehi certificates pki ukehi:member ops:admin
-            #   kubectl create secret generic ukehi --from-file=pki/ukehi
-            # - {name: UKEHI_SECURITY_DIR, value: /etc/ukehi/security}
+            - {name: UKEHI_SECURITY_DIR, value: /etc/ukehi/security}
+            - {name: UKEHI_HTTP_TOKEN, value: "@/etc/ukehi/security/http.token"}
           ports:
             - {name: peers, containerPort: 9001, protocol: UDP}
             - {name: http, containerPort: 9101, protocol: TCP}
@@ -78,7 +79,7 @@ spec:
         # Containers have 64 MiB of shared memory by default, which is too little. This volume counts towards the
         # container's memory limit.
         - {name: shm, emptyDir: {medium: Memory, sizeLimit: 512Mi}}
-        - {name: security, secret: {secretName: ukehi, optional: true, defaultMode: 0440}}
+        - {name: security, secret: {secretName: ukehi, defaultMode: 0440}}
   volumeClaimTemplates:
     - metadata: {name: data}
       spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 20Gi}}}

@@ -53,7 +53,7 @@ member_options()
     printf '%s\n' -cp "$class_path" -XX:SharedArchiveFile=build/classes.jsa \
         "${settings[@]}" $(< "$1.members") -Dukehi.{member.id="$1",write.mode="$mode",http.endpoint="10.77.0.$1"} \
         -Dukehi.{data.dir="$work/disk$1/data",aeron.dir="$work/shm$1/aeron",archive.dir="$work/archive"} ${SETTINGS:-}
-    [ "$SECURE" = 0 ] || echo "-Dukehi.security.dir=$work/pki/host$1"
+    if [ "$SECURE" = 0 ]; then echo -Dukehi.security.dir=off; else echo "-Dukehi.security.dir=$work/pki/host$1"; fi
 }
 
 clients_options()

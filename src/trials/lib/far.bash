@@ -41,7 +41,7 @@ clients() { for id; do echo "$id=10.77.0.$(host_of "$id"):910$id"; done | paste 
 node()
 {
     ip netns exec "$1$(host_of "$2")" env UKEHI_MEMBER_ID="$2" UKEHI_MEMBERS="$3" UKEHI_DATA_DIR="$work/$1$2" \
-        UKEHI_HTTP_ENDPOINT=off "${@:4}" "$tree/ukehi" node >> "$work/$1$2.log" 2>&1 &
+        UKEHI_HTTP_ENDPOINT=off UKEHI_SECURITY_DIR=off "${@:4}" "$tree/ukehi" node >> "$work/$1$2.log" 2>&1 &
     pids[$1$2]=$!
 }
 

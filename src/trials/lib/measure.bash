@@ -37,7 +37,7 @@ start_ukehi()
 {
     rm -rf 1 2 3
     for id in 1 2 3; do
-        on "$id" env UKEHI_MEMBER_ID=$id UKEHI_DATA_DIR=$id ${PKI:+UKEHI_SECURITY_DIR=$PKI/host$id} \
+        on "$id" env UKEHI_MEMBER_ID=$id UKEHI_DATA_DIR=$id UKEHI_SECURITY_DIR=off ${PKI:+UKEHI_SECURITY_DIR=$PKI/host$id} \
             UKEHI_MEMBERS="$host_members" "$tree/ukehi" node "$@"
     done
     UKEHI_CLIENT_CLUSTER_ID=$([ "${1:-}" = --echo ] && echo -7 || echo 1) await_leader "$UKEHI_CLIENT_ENDPOINTS"

@@ -15,7 +15,7 @@ ip -n other addr add 10.88.0.2/24 dev lo
 ip -n other link set there up
 ip -n other link set lo up
 
-start 1 "1=10.77.0.1:$((PORT + 1)):$((PORT + 101))"
+UKEHI_SECURITY_DIR=off start 1 "1=10.77.0.1:$((PORT + 1)):$((PORT + 101))"
 await_leader "1=10.77.0.1:$((PORT + 101))"
 put()
 {

@@ -38,11 +38,10 @@ take()
     sleep 4
 }
 
-for id in 1 2 3; do run "$id"; done
+for id in 1 2 3; do run "$id" UKEHI_SECURITY_DIR=off; done
 names=(host1:member host2:member host3:member shop:write grafana:read ops:admin)
 for ca in pki next; do ukehi certificates "$ca" "${names[@]}" > /dev/null || bad certificates; done
 await_leader "$UKEHI_CLIENT_ENDPOINTS"
-if grep -q 'has no security' 1.log; then good "a member says that it is open"; else bad "no warning"; fi
 
 begin_load plain 5000
 restart_each UKEHI_SECURITY_PLAIN=true

@@ -16,7 +16,7 @@ for id in 1 2 3; do
         sed "/Peer/,\$!d; s|host2|10.77.0.$peer|; s|10.9.0.2|10.9.0.$peer|; s|\.\.\.|$(cat "$peer.pub")|" <<< "$recipe"
     done >> "wg$id.conf"
     ip netns exec "host$id" wg-quick up "$work/wg$id.conf" > wg.log 2>&1 || { bad "$(tail -n 3 wg.log)"; exit; }
-    start "$id" 1=10.9.0.1:9001:9101,2=10.9.0.2:9001:9101,3=10.9.0.3:9001:9101 ip netns exec "host$id"
+    UKEHI_SECURITY_DIR=off start "$id" 1=10.9.0.1:9001:9101,2=10.9.0.2:9001:9101,3=10.9.0.3:9001:9101 ip netns exec "host$id"
 done
 
 export UKEHI_CLIENT_ENDPOINTS=1=10.9.0.1:9101,2=10.9.0.2:9101,3=10.9.0.3:9101

@@ -73,7 +73,8 @@ public final class ClusterGateway implements AutoCloseable
      *                provisional session id, not the service's.
      * @param cluster the settings of the gateway's Ukehi client. The gateway overrides the message timeout. With
      *                security, this client needs the role {@code admin}.
-     * @throws IllegalArgumentException if a setting is wrong.
+     * @throws IllegalArgumentException if a setting is wrong, or if other hosts can reach the ingress: see
+     *                                  {@link #launchWithoutSecurity}.
      * @throws IllegalStateException    if the gateway cannot listen at its endpoint.
      */
     public static ClusterGateway launch(final ConsensusModule.Context ingress, final ClientContext cluster)
@@ -85,9 +86,29 @@ public final class ClusterGateway implements AutoCloseable
     public static ClusterGateway launch(
         final ConsensusModule.Context ingress, final ClientContext cluster, final LeaderChanges changes)
     {
+        return launch(ingress, cluster, changes, false);
+    }
+
+    /**
+     * As {@link #launch(ConsensusModule.Context, ClientContext, LeaderChanges)}, but the ingress may be at another
+     * address than loopback. Aeron Cluster's protocol has no encryption, so each host that reaches the ingress can use
+     * the service, unless an authenticator refuses it. The gateway's own client keeps the security of its settings.
+     */
+    public static ClusterGateway launchWithoutSecurity(
+        final ConsensusModule.Context ingress, final ClientContext cluster, final LeaderChanges changes)
+    {
+        return launch(ingress, cluster, changes, true);
+    }
+
+    private static ClusterGateway launch(
+        final ConsensusModule.Context ingress,
+        final ClientContext cluster,
+        final LeaderChanges changes,
+        final boolean mayBeExposed)
+    {
         Objects.requireNonNull(changes, "changes");
         AeronVersions.checkWithCluster();
-        final GatewayParts parts = new GatewayParts(ingress, cluster);
+        final GatewayParts parts = new GatewayParts(ingress, cluster, mayBeExposed);
         final GatewayAgent agent = new GatewayAgent(parts, LeaderChanges.TOLD == changes);
         final AgentRunner runner = new AgentRunner(parts.idleStrategy, error ->
         {

@@ -14,6 +14,7 @@ import io.ukehi.internal.aeron.driver.ClientDriver;
 import io.ukehi.internal.aeron.driver.NamedDirectory;
 import io.ukehi.internal.os.ThisProcess;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,13 +55,17 @@ final class GatewayParts implements AutoCloseable
     IdleStrategy idleStrategy;
     private ClientDriver driver;
 
-    GatewayParts(final ConsensusModule.Context given, final ClientContext cluster)
+    GatewayParts(final ConsensusModule.Context given, final ClientContext cluster, final boolean mayBeExposed)
     {
         settings = given.clone();
         errors = Objects.requireNonNullElse(settings.errorHandler(), BridgeDriver.printer("the gateway: "));
         authenticator = Objects.requireNonNullElseGet(
             settings.authenticatorSupplier(), ConsensusModule.Configuration::authenticatorSupplier).get();
         final ChannelUri channel = ingressChannel();
+        if (channel.isUdp() && !mayBeExposed)
+        {
+            refuseExposure(channel.get(CommonContext.ENDPOINT_PARAM_NAME));
+        }
         endpoints = members.entrySet().stream().map(member -> member.getKey() + "=" + member.getValue())
             .collect(Collectors.joining(","));
         try
@@ -113,6 +118,19 @@ final class GatewayParts implements AutoCloseable
             channel.put(CommonContext.RELIABLE_STREAM_PARAM_NAME, "true");
         }
         return channel;
+    }
+
+    /** An unknown name is refused too, because the media driver may have a name resolver of its own. */
+    private static void refuseExposure(final String endpoint)
+    {
+        final InetSocketAddress address = new InetSocketAddress(endpoint.replaceFirst(":[0-9]*$", ""), 0);
+        if (address.isUnresolved() || !address.getAddress().isLoopbackAddress())
+        {
+            throw new IllegalArgumentException("the gateway's ingress at " + endpoint + " is not on loopback, and " +
+                "Aeron Cluster's protocol has no encryption and no certificates. Run a gateway at localhost beside " +
+                "each client. If every host that reaches the ingress may use the service, add --without-security, " +
+                "or call ClusterGateway.launchWithoutSecurity");
+        }
     }
 
     private void open(final ChannelUri channel, final ClientContext cluster)

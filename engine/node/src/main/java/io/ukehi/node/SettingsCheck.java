@@ -72,6 +72,10 @@ final class SettingsCheck
         Settings.checkGiven(context.stateMachine(), "stateMachine", problems);
         Settings.checkGiven(context.commandListener(), "commandListener", problems);
         Settings.checkGiven(context.errorHandler(), "errorHandler", problems);
+        if (problems.isEmpty())
+        {
+            NodeSecurity.checkExposure(context, problems);
+        }
         return problems;
     }
 
@@ -167,7 +171,7 @@ final class SettingsCheck
         if (context.isSecured())
         {
             check(!isExternal, SECURITY_DIR,
-                "unset where " + DRIVER_MODE.property() + " is EXTERNAL, since that driver would not encrypt");
+                "off or unset where " + DRIVER_MODE.property() + " is EXTERNAL, since that driver would not encrypt");
             DriverSecurity.check(SECURITY_DIR.property(), context.securityDirectoryName(), true, problems);
         }
         if (!Strings.isEmpty(context.ipcGroup()))

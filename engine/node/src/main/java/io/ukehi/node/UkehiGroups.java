@@ -20,9 +20,9 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.agrona.LangUtil;
@@ -105,6 +105,10 @@ public final class UkehiGroups implements AutoCloseable
         for (int id = 0; id < contexts.length; id++)
         {
             contexts[id].reservedDisk = first.reservedDisk;
+            if (Strings.isEmpty(contexts[id].securityDirectoryName()))
+            {
+                contexts[id].securityDirectoryName(first.securityDirectoryName());
+            }
             contexts[id].groups(contexts.length).groupId(id).conclude();
         }
         checkProtection(contexts);
@@ -129,8 +133,8 @@ public final class UkehiGroups implements AutoCloseable
     private static void checkProtection(final NodeContext[] contexts)
     {
         final List<String> problems = new ArrayList<>();
-        checkShared(contexts, NodeContext.SECURITY_DIR_PROP_NAME, NodeContext::securityDirectoryName, problems);
-        checkShared(contexts, NodeContext.HTTP_TOKEN_PROP_NAME, NodeContext::httpToken, problems);
+        checkShared(contexts, NodeContext.SECURITY_DIR_PROP_NAME, NodeContext::isSecured, problems);
+        checkShared(contexts, NodeContext.HTTP_TOKEN_PROP_NAME, each -> !Strings.isEmpty(each.httpToken()), problems);
         if (!problems.isEmpty())
         {
             throw new ConfigurationException(problems);
@@ -140,12 +144,12 @@ public final class UkehiGroups implements AutoCloseable
     private static void checkShared(
         final NodeContext[] contexts,
         final String name,
-        final Function<NodeContext, String> setting,
+        final Predicate<NodeContext> isSet,
         final List<String> problems)
     {
-        if (Strings.isEmpty(setting.apply(contexts[0])))
+        if (!isSet.test(contexts[0]))
         {
-            Stream.of(contexts).filter(context -> !Strings.isEmpty(setting.apply(context))).findFirst()
+            Stream.of(contexts).filter(isSet).findFirst()
                 .ifPresent(context -> problems.add(name + " is set for group " + context.groupId() + ", but not " +
                 "for group 0, whose setting counts for all groups: set it for each group"));
         }

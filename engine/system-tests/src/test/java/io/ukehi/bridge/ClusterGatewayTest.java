@@ -320,6 +320,21 @@ class ClusterGatewayTest
     }
 
     @Test
+    void shouldListenForOtherHostsOnlyWhenSecurityIsSwitchedOff()
+    {
+        startAlone(context -> context).close();
+        final ConsensusModule.Context ingress =
+            cluster.gatewayContext(0).ingressChannel("aeron:udp?endpoint=0.0.0.0:" + cluster.ingressPorts[0]);
+        assertTrue(assertThrows(IllegalArgumentException.class, () -> cluster.gateway(ingress))
+            .getMessage().contains("--without-security"));
+
+        final ClusterGateway gateway = cluster.closedLater(
+            ClusterGateway.launchWithoutSecurity(ingress, cluster.clientContext(), ClusterGateway.LeaderChanges.TOLD));
+        cluster.await(gateway::isAttached);
+        echo(cluster.connect(cluster.toGateway()), "echo");
+    }
+
+    @Test
     void shouldStopWhenTheClusterRunsAnotherStateMachine()
     {
         start(1, context -> context.stateMachine(new KvStateMachine()));

@@ -68,7 +68,7 @@ class ListenHostTest
             IdentityFile.claim(storage, 1, 0, 1, 5);
         }
         final String own = ":" + ports[0] + ":" + ports[1];
-        try (UkehiNode node = UkehiNode.launch(context().members("1=0.0.0.0" + own)))
+        try (UkehiNode node = UkehiNode.launch(context().members("1=0.0.0.0" + own).securityDirectoryName("off")))
         {
             Await.await(120, () -> MemberState.LEADER == node.state());
             final AdminResult refusal = node.addMember("2=localhost:1:2").get(10, TimeUnit.SECONDS);
@@ -86,8 +86,8 @@ class ListenHostTest
     @Test
     void shouldSayWhereItCannotListen()
     {
-        final String message =
-            assertThrows(LaunchException.class, () -> UkehiNode.launch(context())).getMessage();
+        final NodeContext context = context().securityDirectoryName("off");
+        final String message = assertThrows(LaunchException.class, () -> UkehiNode.launch(context)).getMessage();
         assertTrue(message.contains("cannot listen") && message.contains(ANNOUNCED), message);
     }
 }

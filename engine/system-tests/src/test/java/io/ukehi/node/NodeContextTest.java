@@ -70,6 +70,11 @@ class NodeContextTest
             .dataDirectoryName(directory.toString());
     }
 
+    private NodeContext open()
+    {
+        return good().securityDirectoryName("off");
+    }
+
     private static List<String> problems(final NodeContext context)
     {
         return assertThrows(ConfigurationException.class, context::conclude).problems();
@@ -165,11 +170,11 @@ class NodeContextTest
     void shouldListenWhereItIsReachedUnlessToldOtherwise()
     {
         assertEquals(new MemberAddress(2, "localhost", 9002, 9102), good().conclude().listenAddress());
-        final NodeContext context = good().listenHost("0.0.0.0").conclude();
+        final NodeContext context = open().listenHost("0.0.0.0").conclude();
         assertEquals(new MemberAddress(2, "0.0.0.0", 9002, 9102), context.listenAddress());
         assertEquals(new MemberAddress(2, "localhost", 9002, 9102), context.ownAddress());
-        assertEquals("[::]:9102", good().listenHost("::").conclude().listenAddress().clientEndpoint());
-        assertEquals("0.0.0.0", good().listenHost("*").conclude().listenAddress().host());
+        assertEquals("[::]:9102", open().listenHost("::").conclude().listenAddress().clientEndpoint());
+        assertEquals("0.0.0.0", open().listenHost("*").conclude().listenAddress().host());
     }
 
     @ParameterizedTest
@@ -189,11 +194,11 @@ class NodeContextTest
         {
             IdentityFile.claim(storage, 1, 0, 2, 5);
         }
-        final NodeContext context = good().members(members).conclude();
+        final NodeContext context = open().members(members).conclude();
         assertEquals("0.0.0.0", context.listenAddress().host());
         // As long as no leader has written there who the members are, the list would be it.
         assertThrows(ConfigurationException.class, () -> SettingsCheck.checkReachable(context));
-        SettingsCheck.checkReachable(good().members("2=0.0.0.0:9002:9102").conclude());
+        SettingsCheck.checkReachable(open().members("2=0.0.0.0:9002:9102").conclude());
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.Repository;
 import io.ukehi.example.Manual;
+import io.ukehi.internal.cli.Tool;
 import io.ukehi.internal.settings.Settings;
 import io.ukehi.kv.KvStateMachine;
 import java.io.IOException;
@@ -58,9 +59,16 @@ class SettingsPageTest
     }
 
     @Test
-    void shouldSampleSettingsThatAreRight() throws IOException
+    void shouldSampleSettingsThatLackOnlyTheCertificates(@TempDir final Path directory) throws IOException
     {
-        final Path sample = Repository.ROOT.resolve("src/main/dist/node.properties");
-        NodeContext.load(sample).stateMachine(new KvStateMachine()).conclude();
+        final String sample = Manual.read(Repository.ROOT.resolve("src/main/dist/node.properties"));
+        final Path file = Files.writeString(directory.resolve("node.properties"),
+            sample.replace("/etc/ukehi/security", directory.resolve("pki/cluster").toString()));
+        final NodeContext first = NodeContext.load(file).stateMachine(new KvStateMachine());
+        final String refusal = assertThrows(ConfigurationException.class, first::conclude).getMessage();
+        assertTrue(refusal.contains("\"ukehi certificates pki cluster:member\""), refusal);
+
+        Tool.run(0, "certificates", directory.resolve("pki").toString(), "cluster:member");
+        assertTrue(NodeContext.load(file).stateMachine(new KvStateMachine()).conclude().isSecured());
     }
 }

@@ -2,12 +2,16 @@ package io.ukehi.internal.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.internal.security.Credentials;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +30,29 @@ class CertificatesCommandTest
     {
         assertTrue(issue(0, "pki").contains("made a NEW certificate authority"));
         assertFalse(issue(0, "pki").contains("ukehi:"));
+    }
+
+    @Test
+    void shouldMakeCertificatesThatNeedNoRenewalForNineYears()
+    {
+        issue(0, "pki");
+
+        assertFalse(Credentials.load(directory.resolve("pki/one"), true).firstToEnd()
+            .isRenewalDue(Instant.now().plus(9 * 366, ChronoUnit.DAYS)));
+    }
+
+    @Test
+    void shouldGiveOneTokenToAllMembersOfAClusterAndToNobodyElse() throws IOException
+    {
+        issue(0, "pki");
+        issue(0, "next");
+        final String token = Files.readString(directory.resolve("pki/one/http.token"));
+        Tool.run(0, "certificates", directory.resolve("pki").toString(), "one:member", "two:member", "shop:write");
+
+        assertEquals(token, Files.readString(directory.resolve("pki/one/http.token")));
+        assertEquals(token, Files.readString(directory.resolve("pki/two/http.token")));
+        assertNotEquals(token, Files.readString(directory.resolve("next/one/http.token")));
+        assertFalse(Files.exists(directory.resolve("pki/shop/http.token")));
     }
 
     @Test

@@ -202,7 +202,8 @@ class FirstWeekTest
         assumeTrue(isOwnAddress("127.0.0.2"), "this system has only one loopback address");
         final int[] ports = FreePorts.pick(2);
         final NodeContext context = new NodeContext().memberId(1).members("1=127.0.0.2:" + ports[0] + ":" + ports[1])
-            .listenHost("0.0.0.0").dataDirectory(directory).segmentLength(2 << 20).stateMachine(new KvStateMachine());
+            .listenHost("0.0.0.0").securityDirectoryName("off")
+            .dataDirectory(directory).segmentLength(2 << 20).stateMachine(new KvStateMachine());
         try (UkehiNode node = UkehiNode.launch(context))
         {
             Tool.run(0, "put", "k", "v", "-e", "1=127.0.0.2:" + ports[1]);

@@ -72,6 +72,9 @@ final class BridgeCheckCommand implements Callable<Integer>
             "0=HOST:PORT,1=... Or at one HOST:PORT, or ipc.")
     private String ingress;
 
+    @Option(names = "--without-security", description = "Allows an --ingress that other hosts can reach.")
+    private boolean isWithoutSecurity;
+
     @Option(
         names = "--phase", paramLabel = "SECONDS", converter = SecondsConverter.class,
         description = "With --ingress: how long a phase lasts from its first message, if the client does not end. " +
@@ -132,8 +135,8 @@ final class BridgeCheckCommand implements Callable<Integer>
             final CheckReport report = ServiceCheck.run(
                 settings,
                 null == log ?
-                    Workload.ofClient(
-                        BridgeCommand.GatewaySettings.of(ingress, null), command, Duration.ofSeconds(phaseSeconds)) :
+                    Workload.ofClient(BridgeCommand.GatewaySettings.of(ingress, null), isWithoutSecurity, command,
+                        Duration.ofSeconds(phaseSeconds)) :
                     Workload.ofLog(log.get(0), log.get(1), limit),
                 System.out::println, stop::isAsked);
             report.print(output);

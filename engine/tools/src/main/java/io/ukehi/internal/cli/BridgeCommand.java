@@ -78,14 +78,28 @@ final class BridgeCommand
                 "ukehi.push.retention.")
         private boolean isHiding;
 
+        @Option(
+            names = "--without-security",
+            description = "Allows an ingress that other hosts can reach. Its traffic is not encrypted, and needs no " +
+                "certificate, even if the cluster has security.")
+        private boolean isWithoutSecurity;
+
+        private ClusterGateway launch(final ClientContext client)
+        {
+            final ConsensusModule.Context settings = GatewaySettings.of(ingress, member);
+            final ClusterGateway.LeaderChanges changes =
+                isHiding ? ClusterGateway.LeaderChanges.HIDDEN : ClusterGateway.LeaderChanges.TOLD;
+            return isWithoutSecurity ? ClusterGateway.launchWithoutSecurity(settings, client, changes) :
+                ClusterGateway.launch(settings, client, changes);
+        }
+
         @Override
         public Integer call() throws InterruptedException
         {
             checkJars();
             final ClientContext client = cluster.given();
             try (StopSignal stop = new StopSignal();
-                ClusterGateway gateway = ClusterGateway.launch(GatewaySettings.of(ingress, member), client,
-                    isHiding ? ClusterGateway.LeaderChanges.HIDDEN : ClusterGateway.LeaderChanges.TOLD))
+                ClusterGateway gateway = launch(client))
             {
                 String told = "";
                 boolean wasAttached = false;

@@ -1,6 +1,9 @@
 package io.ukehi.internal.cli;
 
 import io.ukehi.internal.cli.common.Output;
+import io.ukehi.internal.os.FileOwners;
+import io.ukehi.internal.os.OutputFile;
+import io.ukehi.internal.os.TextFile;
 import io.ukehi.internal.security.Authority;
 import io.ukehi.internal.security.Credentials;
 import io.ukehi.statemachine.ClientIdentity;
@@ -8,9 +11,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -26,12 +31,15 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "certificates",
     description = "Makes a certificate authority (CA) in a directory, and in it a directory for each name, with a " +
-        "key and certificates. Called again, it renews them with the same CA.")
+        "key and certificates. Members also get a random token for ukehi.http.token, in the file http.token. Called " +
+        "again, it renews the certificates with the same CA, and keeps the token.")
 final class CertificatesCommand implements Callable<Integer>
 {
     private static final int MAX_DAYS = 3650;
+    private static final String TOKEN_FILE = "http.token";
+    private static final int TOKEN_LENGTH = 24;
     private static final Set<String> TAKEN_NAMES =
-        Set.of(Credentials.LOCAL_NAME, Credentials.CA_FILE, Authority.KEY_FILE);
+        Set.of(Credentials.LOCAL_NAME, Credentials.CA_FILE, Authority.KEY_FILE, TOKEN_FILE);
 
     @Parameters(index = "0", paramLabel = "DIR", description = "The directory of the CA. Keep its ca.key secret.")
     private Path directory;
@@ -43,8 +51,9 @@ final class CertificatesCommand implements Callable<Integer>
         description = "A member or client, and its role: member, admin, write or read.")
     private List<String> holders;
 
-    @Option(names = "--days", paramLabel = "N", description = "How long the certificates are valid. Default: 365.")
-    private int days = 365;
+    /** Nothing renews these certificates by itself, and a cluster must not stop because its operator has forgotten. */
+    @Option(names = "--days", paramLabel = "N", description = "How long the certificates are valid. Default: 3650.")
+    private int days = MAX_DAYS;
 
     @Mixin
     private Output output;
@@ -94,6 +103,10 @@ final class CertificatesCommand implements Callable<Integer>
             }
             final List<String> dropped = authority.othersTrustedBy(target);
             authority.issue(target, identity, now.minus(Authority.CLOCK_SLACK), end);
+            if (ClientIdentity.Role.MEMBER == identity.role())
+            {
+                OutputFile.write(target.resolve(TOKEN_FILE), OutputFile.Access.PRIVATE, token());
+            }
             dropped.forEach(other -> System.err.println("ukehi: " + target.resolve(Credentials.CA_FILE) +
                 " no longer has the CA '" + other + "'. If you are changing the CA, append it again before you copy " +
                 "the files"));
@@ -102,6 +115,20 @@ final class CertificatesCommand implements Callable<Integer>
                 "isAuthorityNew", authority.isNew());
         }
         return 0;
+    }
+
+    /** All members get the same token, because a backup may come from any of them. */
+    private String token() throws IOException
+    {
+        final Path file = directory.resolve(TOKEN_FILE);
+        FileOwners.refuseIfPlanted(file);
+        if (Files.notExists(file))
+        {
+            final byte[] token = new byte[TOKEN_LENGTH];
+            new SecureRandom().nextBytes(token);
+            OutputFile.write(file, OutputFile.Access.PRIVATE, HexFormat.of().formatHex(token) + "\n");
+        }
+        return TextFile.read(file);
     }
 
     /** The CA's files were moved away, and a new CA would overwrite the certificates that the cluster trusts. */

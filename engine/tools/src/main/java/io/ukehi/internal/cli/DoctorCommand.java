@@ -40,7 +40,7 @@ final class DoctorCommand implements Callable<Integer>
         context.settingsWarnings().forEach(warning -> findings.add(Finding.warning("settings", warning)));
         Optional.ofNullable(config.warning()).ifPresent(warning -> findings.add(Finding.warning("settings", warning)));
         Addresses.check(context, findings);
-        Exposure.check(context, findings);
+        SecurityChecks.check(context, findings);
         final Path data = Path.of(context.dataDirectoryName());
         findings.add(Disk.check(data, 2L * context.segmentLength()));
         Platform.limits(Disk.nearestThatExists(data), Durability.ASYNC != context.durability())

@@ -160,11 +160,6 @@ final class NodeCommand implements Callable<Integer>
                 System.out.println(EventLine.of(EventLine.Level.INFO, "member " + context.memberId() +
                     " is an echo: commands other than \"ukehi load\" need --cluster-id=" + context.clusterId()));
             }
-            if (Exposure.isOpen(context))
-            {
-                System.out.println(EventLine.of(
-                    EventLine.Level.WARN, "member " + context.memberId() + " has no security, so " + Exposure.WARNING));
-            }
             if (context.stateMachine().stateCapacity() < MIN_STORE_LENGTH)
             {
                 System.out.println(EventLine.of(EventLine.Level.WARN, "member " + context.memberId() +

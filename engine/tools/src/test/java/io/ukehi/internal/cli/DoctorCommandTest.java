@@ -86,7 +86,7 @@ class DoctorCommandTest
     void shouldNameAddressesThatLeadNowhere() throws IOException
     {
         // Reserved for documentation: no machine has it.
-        final String foreign = run(1, "1=192.0.2.1:9001:9101", directory);
+        final String foreign = run(1, "1=192.0.2.1:9001:9101", directory, "ukehi.security.dir=off");
         assertTrue(foreign.contains("192.0.2.1 is 192.0.2.1, which is no address of this machine"), foreign);
         final String hidden = run(1, self() + ",2=192.0.2.1:9001:9101", directory);
         assertTrue(hidden.contains("where other machines cannot reach it"), hidden);

@@ -252,7 +252,10 @@ public final class Credentials
         }
         catch (final IOException | GeneralSecurityException ex)
         {
-            throw new IllegalArgumentException("in " + directory + ", " + ex.getMessage(), ex);
+            final boolean hasNoCertificate = isMember && ex.getCause() instanceof NoSuchFileException &&
+                Files.notExists(directory.resolve(CERTIFICATE_FILE));
+            throw new IllegalArgumentException("in " + directory + ", " + (hasNoCertificate ?
+                CERTIFICATE_FILE + " is missing. " + SecuritySetting.REMEDY : ex.getMessage()), ex);
         }
     }
 

@@ -75,6 +75,7 @@ final class EnvironmentSettings
         }
         // YAML reads "off" as false.
         values.replace("ukehi.http.endpoint", "false", "off");
+        values.replace(NodeContext.SECURITY_DIR_PROP_NAME, "false", "off");
         return values;
     }
 

@@ -69,6 +69,10 @@ final class TestIsolation implements DisposableBean
         {
             context.listenHost(null);
         }
+        if (!ofTest.containsKey(NodeContext.SECURITY_DIR_PROP_NAME))
+        {
+            context.securityDirectoryName(null);
+        }
         if (!ofTest.containsKey("ukehi.archive.dir"))
         {
             context.archiveDirectoryName(null);

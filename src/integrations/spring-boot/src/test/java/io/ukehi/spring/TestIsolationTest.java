@@ -152,6 +152,7 @@ class TestIsolationTest
         final Map<String, String> properties = Map.of(
             "ukehi.aeron.dir", directory.resolve("driver").toString(),
             "ukehi.archive.dir", directory.resolve("archive").toString(),
+            "ukehi.security.dir", directory.resolve("not-mounted").toString(),
             "ukehi.http.token", "@" + directory.resolve("missing"));
         properties.forEach(System::setProperty);
         try

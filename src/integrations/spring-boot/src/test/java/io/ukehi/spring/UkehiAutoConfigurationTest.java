@@ -168,6 +168,15 @@ class UkehiAutoConfigurationTest
     }
 
     @Test
+    void shouldSwitchSecurityOffWhenYamlHasReadOffAsFalse()
+    {
+        final StandardEnvironment environment = new StandardEnvironment();
+        environment.getPropertySources().addLast(new MapPropertySource("file", Map.of("ukehi.security.dir", false)));
+        ConfigurationPropertySources.attach(environment);
+        assertEquals("off", EnvironmentSettings.of(environment).get("ukehi.security.dir"));
+    }
+
+    @Test
     void shouldReadRelaxedNamesListsAndPlaceholdersFromTheFirstSource()
     {
         final StandardEnvironment environment = new StandardEnvironment();

@@ -3,6 +3,7 @@ package io.ukehi.internal.cli.bridge;
 import io.aeron.Aeron;
 import io.aeron.cluster.ConsensusModule;
 import io.ukehi.bridge.ClusterGateway;
+import io.ukehi.client.ClientContext;
 import io.ukehi.internal.cli.common.MarkedProcesses;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ final class ClientProgram extends Workload
     private static final long GRACE_MS = 1000;
 
     private final ConsensusModule.Context ingress;
+    private final boolean mayBeExposed;
     private final List<String> command;
     private final Duration phase;
     private Observations observations;
@@ -26,9 +28,14 @@ final class ClientProgram extends Workload
     private MarkedProcesses running;
     private boolean haveSessionsEnded;
 
-    ClientProgram(final ConsensusModule.Context ingress, final List<String> command, final Duration phase)
+    ClientProgram(
+        final ConsensusModule.Context ingress,
+        final boolean mayBeExposed,
+        final List<String> command,
+        final Duration phase)
     {
         this.ingress = ingress;
+        this.mayBeExposed = mayBeExposed;
         this.command = command;
         this.phase = phase;
     }
@@ -50,9 +57,11 @@ final class ClientProgram extends Workload
     }
 
     @Override
-    ClusterGateway.LeaderChanges leaderChanges()
+    ClusterGateway launchGateway(final ConsensusModule.Context settings, final ClientContext cluster)
     {
-        return ClusterGateway.LeaderChanges.TOLD;
+        return mayBeExposed ?
+            ClusterGateway.launchWithoutSecurity(settings, cluster, ClusterGateway.LeaderChanges.TOLD) :
+            ClusterGateway.launch(settings, cluster);
     }
 
     @Override

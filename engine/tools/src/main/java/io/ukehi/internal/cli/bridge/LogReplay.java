@@ -8,6 +8,7 @@ import io.aeron.cluster.codecs.SessionCloseEventDecoder;
 import io.aeron.cluster.codecs.SessionMessageHeaderDecoder;
 import io.aeron.cluster.codecs.SessionOpenEventDecoder;
 import io.ukehi.bridge.ClusterGateway;
+import io.ukehi.client.ClientContext;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -115,9 +116,9 @@ final class LogReplay extends Workload
 
     /** A gateway that tells of a new leader drops what was sent before that news, and nobody would send it again. */
     @Override
-    ClusterGateway.LeaderChanges leaderChanges()
+    ClusterGateway launchGateway(final ConsensusModule.Context settings, final ClientContext cluster)
     {
-        return ClusterGateway.LeaderChanges.HIDDEN;
+        return ClusterGateway.launch(settings, cluster, ClusterGateway.LeaderChanges.HIDDEN);
     }
 
     @Override

@@ -143,9 +143,9 @@ final class Phases
         Members.ALL.forEach(members::start);
         // The reference follows, so that it shows what a follower does.
         members.lead(Members.CONTROL);
-        gateway = ClusterGateway.launch(ingress.errorHandler(error -> observations.findings.add(
+        gateway = workload.launchGateway(ingress.errorHandler(error -> observations.findings.add(
             Verdict.CLIENT, error.getClass(), "the gateway reports: " + error.getMessage(), null)),
-            members.clientSettings(), workload.leaderChanges());
+            members.clientSettings());
         waiter.await("the gateway to reach the members", gateway::isAttached);
     }
 

@@ -3,6 +3,7 @@ package io.ukehi.internal.cli.bridge;
 import io.aeron.Aeron;
 import io.aeron.cluster.ConsensusModule;
 import io.ukehi.bridge.ClusterGateway;
+import io.ukehi.client.ClientContext;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,13 +15,17 @@ public abstract class Workload
     /**
      * The user's own client.
      *
-     * @param ingress the settings of the gateway.
-     * @param phase   how long a phase lasts after its first message, if the program does not end before.
+     * @param ingress      the settings of the gateway.
+     * @param mayBeExposed whether the gateway may listen for other hosts.
+     * @param phase        how long a phase lasts after its first message, if the program does not end before.
      */
     public static Workload ofClient(
-        final ConsensusModule.Context ingress, final List<String> command, final Duration phase)
+        final ConsensusModule.Context ingress,
+        final boolean mayBeExposed,
+        final List<String> command,
+        final Duration phase)
     {
-        return new ClientProgram(ingress, command, phase);
+        return new ClientProgram(ingress, mayBeExposed, command, phase);
     }
 
     /** The first messages of a recorded log, up to a limit. */
@@ -33,8 +38,8 @@ public abstract class Workload
     abstract ConsensusModule.Context open(Observations observations, Waiter waiter, Aeron aeron)
         throws IOException, InterruptedException;
 
-    /** What the gateway tells its clients. */
-    abstract ClusterGateway.LeaderChanges leaderChanges();
+    /** Starts the gateway as these clients need it. */
+    abstract ClusterGateway launchGateway(ConsensusModule.Context settings, ClientContext cluster);
 
     /** Does one round of work. There are {@link Phases#WORKING_COUNT} calls. */
     abstract void work() throws IOException, InterruptedException;

@@ -5,6 +5,7 @@ import io.ukehi.internal.client.link.ClientEndpoint;
 import io.ukehi.internal.http.HttpAddress;
 import io.ukehi.internal.os.FileErrors;
 import io.ukehi.internal.security.Credentials;
+import io.ukehi.internal.security.SecuritySetting;
 import io.ukehi.internal.settings.NodeAddress;
 import io.ukehi.internal.settings.SettingList;
 import io.ukehi.internal.settings.Settings;
@@ -173,7 +174,7 @@ public final class LocalMember
     {
         // While security is being switched on or off, some members may lack it, and all accept plain clients.
         final String security = securityDirectory();
-        if (null == context.securityDirectoryName() && !security.isEmpty() &&
+        if (null == context.securityDirectoryName() && SecuritySetting.isOn(security) &&
             !Boolean.parseBoolean(get("ukehi.security.plain", "false")))
         {
             context.securityDirectoryName(security);

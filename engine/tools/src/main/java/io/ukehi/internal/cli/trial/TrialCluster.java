@@ -151,7 +151,10 @@ public class TrialCluster extends ChildProcesses
     public void start(final int id) throws IOException
     {
         final Path config = directory.resolve("node-" + id + ".properties");
-        Files.writeString(config, commonSettings + ownSettings.getOrDefault(id, "") +
+        final String settings = commonSettings + ownSettings.getOrDefault(id, "");
+        // Only this machine reaches the namespaces of the network.
+        final boolean isOpen = null != network && !settings.contains("ukehi.security.dir=");
+        Files.writeString(config, settings + (isOpen ? "ukehi.security.dir=off\n" : "") +
             "ukehi.member.id=" + id + "\n" +
             "ukehi.data.dir=" + data(id) + "\n" +
             "ukehi.aeron.dir=" + aeronDirectory(id) + "\n");

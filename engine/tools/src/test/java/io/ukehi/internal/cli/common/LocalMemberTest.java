@@ -67,6 +67,14 @@ class LocalMemberTest
     }
 
     @Test
+    void shouldLendNoCertificateWhenSecurityIsOff() throws IOException
+    {
+        final ClientContext client = new ClientContext();
+        assertTrue(new LocalMember(Map.of(), List.of(settings("ukehi.security.dir=off"))).applyTo(client));
+        assertNull(client.securityDirectoryName());
+    }
+
+    @Test
     void shouldKeepQuotesInTheFileOfSettingsAsTheMemberDoes() throws IOException
     {
         final Path file = settings("ukehi.http.token=\"0123456789abcdef\"");

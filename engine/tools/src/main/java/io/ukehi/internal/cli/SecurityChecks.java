@@ -1,6 +1,7 @@
 package io.ukehi.internal.cli;
 
 import io.ukehi.internal.security.Credentials;
+import io.ukehi.internal.security.SecuritySetting;
 import io.ukehi.internal.security.Validity;
 import io.ukehi.node.MemberAddress;
 import io.ukehi.node.NodeContext;
@@ -12,35 +13,23 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.time.Instant;
 import java.util.List;
-import org.agrona.Strings;
 
-/** Checks how well a member's security protects it, for {@code ukehi doctor} and for the member's start. */
-final class Exposure
+/** Checks a member's certificate, its key and its TCP ports, for {@code ukehi doctor}. */
+final class SecurityChecks
 {
-    static final String WARNING = "each machine that reaches the member's ports can read and change everything: " +
-        "set " + NodeContext.SECURITY_DIR_PROP_NAME + " (see \"ukehi help certificates\"), or use a trusted network";
-
     private static final String WHAT = "security";
 
-    private Exposure()
+    private SecurityChecks()
     {
-    }
-
-    /** Whether a member without security listens at another address than loopback. */
-    static boolean isOpen(final NodeContext context)
-    {
-        final InetSocketAddress own = new InetSocketAddress(context.listenAddress().host(), 0);
-        return Strings.isEmpty(context.securityDirectoryName()) &&
-            (own.isUnresolved() || !own.getAddress().isLoopbackAddress());
     }
 
     /** @param context the concluded settings. Concluding has checked that the files fit together. */
     static void check(final NodeContext context, final List<Finding> findings) throws IOException
     {
-        if (Strings.isEmpty(context.securityDirectoryName()))
+        if (!SecuritySetting.isOn(context.securityDirectoryName()))
         {
-            findings.add(isOpen(context) ?
-                Finding.warning(WHAT, "off, so " + WARNING) : Finding.ok(WHAT, "off, on loopback"));
+            findings.add(Finding.ok(WHAT, SecuritySetting.isOff(context.securityDirectoryName()) ?
+                "off, as " + NodeContext.SECURITY_DIR_PROP_NAME + " asks" : "off, on loopback"));
             return;
         }
         final Path directory = Path.of(context.securityDirectoryName());
