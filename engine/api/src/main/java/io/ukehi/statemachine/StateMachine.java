@@ -338,8 +338,8 @@ public interface StateMachine
      * until a new state machine version is in force, or a member cannot go back to the earlier build.
      * <p>
      * The members compare their digests at a <b>check</b>, and a later entry, the <b>result</b>, records those of a
-     * majority. Without a digest, a result records only that a majority has applied the entries, so that none of them
-     * can fail or be skipped later. Checks have these limits:
+     * majority. Without a digest, the replies to commands stand in for it, so a member stops if its replies differ.
+     * Timers and messages always count as state. Checks have these limits:
      * <ul>
      * <li>The newest entries are unprotected until the next result. A check follows 100 ms after the last command by
      * default, and a clean stop waits for one, for up to an election timeout.</li>
@@ -352,8 +352,9 @@ public interface StateMachine
      * result after five election timeouts, it finishes the snapshot unverified in these cases: somebody has asked for
      * it, it replaces a damaged one, the disk is full or has no room for the leader's snapshot, or the log has
      * meanwhile grown by more than 1 GiB plus the state, or than {@code ukehi.snapshot.log.max}.</li>
-     * <li>If only their replies differ, members report that and go on. But near the limits of kept replies or of
-     * request keys, the length of a reply decides which commands are applied, and so changes the state.</li>
+     * <li>If replies differ while the digests are equal, members report that and go on. But near the limits of kept
+     * replies or of request keys, the length of a reply decides which commands are applied, and so changes the
+     * state.</li>
      * </ul>
      */
     default long stateDigest()

@@ -25,7 +25,7 @@ import org.agrona.DirectBuffer;
  *   <li>Only what a majority has reported is recorded, so a wrong leader cannot stop the others ({@link Tally}).</li>
  *   <li>A member that differs from a result stops. At a start it passes all results of its log before it takes part.
  *   A snapshot waits for the next result, so the earlier build can always start again.</li>
- *   <li>The state decides. Other replies are only reported ({@link Comparison}).</li>
+ *   <li>The state decides. Other replies are only reported, unless there is no digest ({@link Comparison}).</li>
  *   <li>A call that has failed stays failed ({@link Failures}).</li>
  *   <li>A new member votes only when it has passed a check ({@link Newcomers}).</li>
  * </ol>
@@ -128,6 +128,18 @@ public final class Checks implements EntryWatcher
         reports.want(loadCheckIndex);
     }
 
+    /** The beginning of the note of a snapshot that is frozen now. */
+    public byte[] toNote()
+    {
+        return digester.toNote();
+    }
+
+    /** Reads that part of the loaded snapshot's note, after {@link #onLoaded}. Returns the rest, or null. */
+    public DirectBuffer readNote(final DirectBuffer note)
+    {
+        return digester.readNote(note);
+    }
+
     public void onCycle(final long newNowNs, final boolean isInReplay, final boolean isDiskShort)
     {
         if (isReplaying && !isInReplay)
@@ -196,6 +208,7 @@ public final class Checks implements EntryWatcher
     public boolean onResult(final DirectBuffer buffer, final int offset, final int length)
     {
         result.read(buffer, offset, length);
+        digester.onResult();
         comparison.withResult(result, isReplaying, nowNs);
         comparison.onCommitted(result);
         return !comparison.isWrong();
@@ -309,7 +322,7 @@ public final class Checks implements EntryWatcher
     }
 
     /**
-     * Asks the leader to check the present state soon. Without a digest, that records only that it was applied.
+     * Asks the leader to check the present state soon.
      *
      * @return the {@link #verifiedIndex()} that covers it; 0 if no check can.
      */
@@ -322,12 +335,6 @@ public final class Checks implements EntryWatcher
             reports.want(index);
         }
         return index;
-    }
-
-    /** As {@link #verify()}, for a snapshot. Without a digest, members compare their snapshots instead of waiting. */
-    public long verifyForSnapshot()
-    {
-        return digester.hasDigest() || isUnconfirmed() ? verify() : 0;
     }
 
     /** The last check at which this member had the recorded state; 0 if there was none since its start. */

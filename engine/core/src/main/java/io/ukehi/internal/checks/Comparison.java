@@ -54,9 +54,10 @@ final class Comparison
     long acceptedIndex;
 
     private long loadedIndex;
-    /** The last settled check at which states were compared. A blank result says nothing about them. */
+    /** The last settled check at which states were compared. Equal replies say nothing about them. */
     private long equalIndex;
-    private long checkIndex;
+    /** The last check that has a committed result, or the loaded snapshot. */
+    private long recordedIndex;
     /** The first entries in which the states and the replies of the last check may have parted. */
     private long statesFrom;
     private long repliesFrom;
@@ -86,14 +87,13 @@ final class Comparison
     void onLoaded(final long index)
     {
         loadedIndex = index;
-        checkIndex = index;
+        recordedIndex = index;
     }
 
     void onCheck(final long index)
     {
         statesFrom = Math.max(loadedIndex, equalIndex) + 1;
-        repliesFrom = checkIndex + 1;
-        checkIndex = index;
+        repliesFrom = Math.min(index, recordedIndex + 1);
     }
 
     /** Compares with a result of the log, if it belongs to the last check. */
@@ -110,7 +110,7 @@ final class Comparison
         }
         else if (policy.accepted().contains(own.index()))
         {
-            accept(describe(RECORD, new EntryRange(statesFrom, own.index()), digester.describe(result)));
+            accept(describe(RECORD, suspectEntries(result), digester.describe(result)));
         }
         else
         {
@@ -118,7 +118,7 @@ final class Comparison
             return;
         }
         verifiedIndex = own.index();
-        if (!own.isBlank() && !result.isBlank())
+        if (own.coversStateWith(result))
         {
             raft.snapshots().digests().onAgreed(verifiedIndex);
         }
@@ -127,10 +127,11 @@ final class Comparison
     /** The member applies the entry of a result, with which it has compared. */
     void onCommitted(final Digests result)
     {
+        recordedIndex = Math.max(recordedIndex, result.index());
         if (result.index() == verifiedIndex)
         {
             settledIndex = verifiedIndex;
-            equalIndex = own.isBlank() || result.isBlank() ? equalIndex : verifiedIndex;
+            equalIndex = own.coversStateWith(result) ? verifiedIndex : equalIndex;
         }
     }
 
@@ -192,9 +193,15 @@ final class Comparison
         }
     }
 
+    private EntryRange suspectEntries(final Digests other)
+    {
+        final boolean isByReplies = !own.coversStateWith(other) && own.differsIn(Part.REPLIES, other);
+        return new EntryRange(isByReplies ? repliesFrom : statesFrom, own.index());
+    }
+
     private void begin(final int otherId, final Digests other, final boolean isReplaying, final long nowNs)
     {
-        final EntryRange entries = new EntryRange(statesFrom, own.index());
+        final EntryRange entries = suspectEntries(other);
         boolean isSearching = false;
         for (final int id : raft.configuration().members())
         {

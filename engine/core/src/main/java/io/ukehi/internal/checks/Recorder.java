@@ -18,8 +18,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * waits for one. Members keep only their last digests, so the leader waits for a check's result before it appends the
  * next one. If none comes, it waits twice as long for each further check, so that slow members get their say.
  * <p>
- * A state machine without a digest gets checks too. Their blank results record that a majority has applied the entries,
- * so that no later build lets one of these fail, and no operator passes over it.
+ * Even a blank result records that a majority has applied the entries, so that no later build lets one of these fail,
+ * and no operator passes over it.
  */
 final class Recorder
 {

@@ -56,6 +56,7 @@ public final class ReplayChecks implements EntryWatcher
     public boolean onResult(final DirectBuffer buffer, final int offset, final int length)
     {
         result.read(buffer, offset, length);
+        digester.onResult();
         if (result.index() != own.index() || own.isBlank() || result.isBlank())
         {
             return true;
@@ -70,7 +71,7 @@ public final class ReplayChecks implements EntryWatcher
             otherRepliesIndex = own.index();
         }
         equalIndex = own.index();
-        passedIndex = own.index();
+        passedIndex = own.coversStateWith(result) ? own.index() : passedIndex;
 
         return true;
     }
@@ -83,7 +84,7 @@ public final class ReplayChecks implements EntryWatcher
             cause);
     }
 
-    /** Whether the state machine has a digest, without which the results in the log are blank. */
+    /** Whether the state machine has a digest, without which no check confirms its state. */
     public boolean hasDigest()
     {
         return digester.hasDigest();

@@ -122,11 +122,17 @@ final class Tally
             report.failure.index() <= raft.commitIndex();
     }
 
+    /** A result must have no part that only some of its majority have reported. */
+    private static boolean isOfSameKind(final Digests a, final Digests b)
+    {
+        return a.coversStateWith(b) || a.get(Part.MACHINE) == b.get(Part.MACHINE) && a.isBlank() == b.isBlank();
+    }
+
     private static boolean agrees(final Report other, final Report report, final Question question)
     {
         final Digests a = other.digests;
         final Digests b = report.digests;
-        final boolean isSameState = a.isBlank() == b.isBlank() && !a.differsInState(b);
+        final boolean isSameState = isOfSameKind(a, b) && !a.differsInState(b);
         return switch (question)
         {
             case FAILURE -> other.failure.equals(report.failure);

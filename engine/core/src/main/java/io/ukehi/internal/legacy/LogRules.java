@@ -14,6 +14,7 @@ package io.ukehi.internal.legacy;
  * @param hasTimedTerms         unique ids follow timed terms, and a short skip of those counts as a loss of entries.
  * @param doubtsKeysWithoutTime a request to settle that gives no time may be about a key of any age, and only the keys
  *                              of applied commands count as forgotten.
+ * @param carriesReplies        a check also covers the replies of the checks before it that have got no result.
  */
 public record LogRules(
     boolean hasReplyReleases,
@@ -21,7 +22,8 @@ public record LogRules(
     boolean stopsKeysBetweenTerms,
     boolean hasIdJumps,
     boolean hasTimedTerms,
-    boolean doubtsKeysWithoutTime)
+    boolean doubtsKeysWithoutTime,
+    boolean carriesReplies)
 {
     /** The protocol of an empty log, and of the configurations that releases before 0.5.0 have written. */
     public static final int UNNAMED = 0;
@@ -41,7 +43,8 @@ public record LogRules(
     public static LogRules of(final int protocol, final boolean hasReplyLimit)
     {
         return new LogRules(hasReplyLimit, protocol >= WITH_CHECKS, protocol >= WITH_CHECKS,
-            protocol >= WITH_ID_JUMPS, protocol >= WITH_TIMED_TERMS, protocol > WITH_TIMED_TERMS);
+            protocol >= WITH_ID_JUMPS, protocol >= WITH_TIMED_TERMS, protocol > WITH_TIMED_TERMS,
+            protocol > WITH_TIMED_TERMS);
     }
 
     /** Whether a configuration may name this protocol. After a later one, this release would misread the entries. */

@@ -22,13 +22,13 @@ public final class Digests
     /** What a digest covers. */
     public enum Part
     {
-        /** The state machine's state. If this is 0, the member has no digest, and all other parts are 0 too. */
+        /** The state machine's state; 0 if it has no digest. */
         MACHINE(8),
         /** The pending timers. */
         TIMERS(16),
         /** The newest messages to sessions and topics. */
         MESSAGES(24),
-        /** The replies since the check before; 0 if they are unknown. It does not count as state. */
+        /** The replies since the last check with a result; 0 if unknown. They stand in for a missing digest. */
         REPLIES(32),
         /** Sessions, senders and request keys; 0 if unknown. They keep replies, so they do not count as state. */
         KEPT(40);
@@ -125,16 +125,23 @@ public final class Digests
         return TABLES_OFFSET + (number & TABLE_SLOTS - 1) * Integer.BYTES;
     }
 
-    /** Whether the member has no digest, or takes no part in checks. */
+    /** Whether there is nothing to compare, as when the member takes no part in checks. All parts are 0 then. */
     public boolean isBlank()
     {
-        return 0 == get(Part.MACHINE);
+        return 0 == get(Part.MACHINE) && 0 == get(Part.REPLIES);
     }
 
-    /** Whether both have a digest of the state, and the states differ. */
+    /** Whether both have the state machine's digest. Only then do equal digests show that the states are equal. */
+    public boolean coversStateWith(final Digests other)
+    {
+        return 0 != get(Part.MACHINE) && 0 != other.get(Part.MACHINE);
+    }
+
+    /** Whether the states differ. Other replies count unless the state machine's digests can clear them. */
     public boolean differsInState(final Digests other)
     {
-        return !isBlank() && !other.isBlank() && (get(Part.MACHINE) != other.get(Part.MACHINE) ||
+        return !isBlank() && !other.isBlank() &&
+            (differsIn(coversStateWith(other) ? Part.MACHINE : Part.REPLIES, other) ||
             get(Part.TIMERS) != other.get(Part.TIMERS) || get(Part.MESSAGES) != other.get(Part.MESSAGES));
     }
 

@@ -504,6 +504,120 @@ class ChecksTest extends ThreeMembers
         all.forEach(member -> member.assertStopped("A majority has applied this entry"));
     }
 
+    private StateMachine withoutDigest(final Build build)
+    {
+        return plain(build, -1);
+    }
+
+    @Test
+    void shouldStopAReplayWithOtherRepliesWhenThereIsNoDigest()
+    {
+        begin(() -> withoutDigest(new Build()));
+        final long index = send("pay");
+        restartAll(() -> withoutDigest(new Build().words("less")));
+        all.forEach(member -> member.assertStopped("in the replies", " to " + (index + 1)));
+        assertFalse(one.hasTakenPart);
+
+        restartAll(() -> new Build().words("less"));
+        all.forEach(member -> member.assertStopped("in the replies"));
+
+        restartAll(() -> withoutDigest(new Build()));
+        assertAllHave(1);
+    }
+
+    @Test
+    void shouldStopABuildWithOtherRepliesWhenItHidesTheDigest()
+    {
+        begin(Build::new);
+        send("pay");
+        three.start(withoutDigest(new Build().words("less")));
+        run(100);
+        three.assertStopped("in the replies");
+    }
+
+    @Test
+    void shouldStopOnlyTheMemberWithOtherMessagesWhenThereIsNoDigest()
+    {
+        begin(withoutDigest(new Build().publishing().fee("2")), withoutDigest(new Build().publishing()),
+            withoutDigest(new Build().publishing()));
+        send("pay");
+        one.assertStopped("in the messages to clients,");
+        assertNull(two.failure);
+        assertNull(three.failure);
+    }
+
+    @Test
+    void shouldCompareTheRepliesThatFollowASnapshotWhenThereIsNoDigest()
+    {
+        begin(() -> withoutDigest(new Build()));
+        send("order");
+        three.replica.takeSnapshot();
+        run(500);
+        send("pay");
+        three.start(withoutDigest(new Build().words("less")));
+        run(100);
+        three.assertStopped("in the replies");
+
+        three.start(withoutDigest(new Build()));
+        run(1000);
+        assertAllHave(2);
+    }
+
+    @Test
+    void shouldLetTheEarlierBuildReturnAfterASnapshotWhenThereIsNoDigest()
+    {
+        snapshots = AT_EACH_ENTRY;
+        begin(withoutDigest(new Build()), withoutDigest(new Build()), withoutDigest(new Build().words("less")));
+        final long index = send("pay");
+        three.assertStopped("in the replies");
+        assertTrue(three.store.newest().index() < index);
+    }
+
+    @Test
+    void shouldNotStopAMemberThatReceivesASnapshotBetweenTwoChecks()
+    {
+        snapshots = SnapshotPolicy.BY_HAND.keeping(0, 0).withEntries(333);
+        begin(() -> withoutDigest(new Build()));
+        three.loseDisk();
+        load(1500, 1);
+        assertTrue(one.replica.log().firstIndex() > 1);
+        three.start(withoutDigest(new Build()));
+        load(1500, 1);
+        run(1000);
+        assertAllHave(1500);
+        all.forEach(member -> assertEquals(List.of(), member.warnings));
+    }
+
+    @Test
+    void shouldKeepADisputeAboutRepliesOpenWhenLaterChecksHaveNoCommands()
+    {
+        begin(withoutDigest(new Build()), withoutDigest(new Build().words("less")), withoutDigest(new Build()));
+        three.stop();
+        send("pay");
+        run(10_000);
+        assertEquals("REJECTED_STATES_DIFFER", one.query());
+
+        three.start(withoutDigest(new Build()));
+        run(20_000);
+        two.assertStopped("in the replies");
+        assertEquals("1 orders", one.query());
+    }
+
+    @Test
+    void shouldAcceptOtherRepliesWhenThereIsNoDigest()
+    {
+        begin(() -> withoutDigest(new Build()));
+        send("pay");
+        send("order");
+        restartAll(() -> withoutDigest(new Build().words("less")));
+        all.forEach(member -> member.accept = member.advised("ukehi.check.accept"));
+        restartAll(() -> withoutDigest(new Build().words("less")));
+        all.forEach(member -> member.accept = null);
+        restartAll(() -> withoutDigest(new Build().words("less")));
+        send("another");
+        assertAllHave(3);
+    }
+
     @Test
     void shouldLetABuildAddADigest()
     {
