@@ -110,7 +110,8 @@ public final class AeronServices
         final AtomicReference<ClusteredService> service = new AtomicReference<>();
         final NodeContext context = new NodeContext().snapshotEntries(200).snapshotTailEntries(0);
         try (UkehiNode node = UkehiNode.launch(context.stateMachine(
-            new ServiceBridge(context.memberId(), () -> service.updateAndGet(before -> make(name))).keepSessions())))
+            new ServiceBridge(context.memberId(), () -> service.updateAndGet(before -> make(name))).keepSessions()
+                .replaceServiceInProcess())))
         {
             String told = "";
             boolean wasLeader = false;

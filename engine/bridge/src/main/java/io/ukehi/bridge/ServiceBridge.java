@@ -5,6 +5,7 @@ import io.aeron.cluster.service.ClusteredService;
 import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.ukehi.internal.aeron.version.AeronVersions;
 import io.ukehi.internal.assertion.SingleStart;
+import io.ukehi.internal.statemachine.NewProcessException;
 import io.ukehi.internal.statemachine.Pushes;
 import io.ukehi.raft.Role;
 import io.ukehi.statemachine.Callback;
@@ -41,8 +42,8 @@ import org.agrona.DirectBuffer;
  * <p>
  * <b>These things differ from Aeron Cluster:</b>
  * <ul>
- *   <li>A member that replaces its service to load the leader's snapshot sends nothing while it waits for the new
- *   instance's {@code onStart}.</li>
+ *   <li>A member that is too far behind for the leader's log stores the leader's snapshot, and stops with a failure.
+ *   Its next process loads that snapshot, so run it under a supervisor, or see {@link #replaceServiceInProcess()}.</li>
  *   <li>At the limit of timers the error handler gets a warning, and further timers may exhaust the heap. The bridge
  *   does not refuse the timer, because the service would retry for ever, and its timers may differ between members.
  *   With {@link #decideOnEveryMember()}, {@code scheduleTimer} throws instead, on every member alike.</li>
@@ -68,6 +69,7 @@ public final class ServiceBridge implements StateMachine
     private final SingleStart starts = new SingleStart();
     private boolean hasSnapshots = true;
     private boolean hasSnapshotThread;
+    private boolean isReplacingInProcess;
     /** Null unless a snapshot is being loaded. */
     private SnapshotFeeder feeder;
 
@@ -81,9 +83,7 @@ public final class ServiceBridge implements StateMachine
      * Creates a bridge with the settings of a service's container.
      *
      * @param memberId the id of the node. Aeron counts from 0, so the service sees one less.
-     * @param factory  creates a new service at each call. A running member replaces its service when it gets a snapshot
-     *                 from the leader, and calls {@code onTerminate} of the old one. An object that was started before
-     *                 stops the node.
+     * @param factory  creates the service. An object that was started before stops the node.
      * @param context  the settings, of which the service gets a copy. The bridge uses their error handler, termination
      *                 hook, version and version validator, the term buffer length and MTU of their snapshot channel,
      *                 and their Aeron client. Without a client, the bridge starts its own media driver, unless one runs
@@ -197,6 +197,20 @@ public final class ServiceBridge implements StateMachine
     public ServiceBridge snapshotOnOwnThread()
     {
         hasSnapshotThread = true;
+        return this;
+    }
+
+    /**
+     * Lets a running member load the leader's snapshot, instead of stopping for a restart. It calls {@code onTerminate}
+     * of its service, and starts a new one from the factory. It sends nothing while it waits for that {@code onStart}.
+     * <p>
+     * Choose this only if the service has no state in static fields, or in objects that its instances share. The new
+     * service would add the snapshot to that state, and nothing would notice it. The test kit and the simulator always
+     * replace the service in this way.
+     */
+    public ServiceBridge replaceServiceInProcess()
+    {
+        isReplacingInProcess = true;
         return this;
     }
 
@@ -321,6 +335,13 @@ public final class ServiceBridge implements StateMachine
     @Override
     public SnapshotLoader onLoadSnapshot()
     {
+        if (host.hasService() && !isReplacingInProcess && !decisions.isMemberSimulated())
+        {
+            throw new NewProcessException("the member has stored the leader's snapshot, and stops so that a new " +
+                "process loads it. Start the program again: nothing is lost. A second service in this process would " +
+                "add the snapshot to what the first one has left in static fields or shared objects. If the service " +
+                "has no such state, ServiceBridge.replaceServiceInProcess() saves the restart");
+        }
         dropService();
         state.clear();
         decisions.onUse();

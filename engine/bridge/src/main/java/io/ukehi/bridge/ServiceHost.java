@@ -143,6 +143,11 @@ final class ServiceHost implements AutoCloseable
         return service;
     }
 
+    boolean hasService()
+    {
+        return null != service;
+    }
+
     /** The role that the service was last told. */
     Cluster.Role role()
     {

@@ -26,7 +26,7 @@ final class StartedServices
         {
             throw new ClusterException("the factory has returned a " + service.getClass().getName() + " that was " +
                 "started before, and would have its state twice. Make a new service at each call, as " +
-                "YourService::new does. Until then, a restart of this process brings the member back");
+                "YourService::new does, or start a new process");
         }
         STARTED.add(new WeakReference<>(service));
     }

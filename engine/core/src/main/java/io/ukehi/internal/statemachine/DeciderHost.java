@@ -9,6 +9,9 @@ public final class DeciderHost
     /** A directory for large temporary files; null if this member has none. */
     public String scratchDirectoryName;
 
+    /** Whether the member is a real node. The test kit and the simulator run all their instances in one process. */
+    public boolean isNode;
+
     /** Whether another member has led since this one started, so that not all members have just started. */
     public boolean hasFollowed;
 
