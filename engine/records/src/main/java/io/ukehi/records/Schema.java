@@ -35,7 +35,8 @@ public final class Schema
     private final int version;
     private final SortedMap<String, Use> codecs;
 
-    private record Use(Codec<?> codec, int since)
+    /** @param field null if it is unknown. */
+    private record Use(Codec<?> codec, int since, String field)
     {
     }
 
@@ -97,8 +98,27 @@ public final class Schema
                 ", but the state machine has only " + version + ": raise its rulesVersion()");
         }
         final SortedMap<String, Use> more = new TreeMap<>(codecs);
-        more.put(name, new Use(codec, since));
+        more.put(name, new Use(codec, since, null));
         return new Schema(version, more);
+    }
+
+    /**
+     * Returns this schema with the name of the field that holds what a codec is used for, such as a table. The field
+     * may be renamed, but its name must not move to another codec of the same or an earlier version.
+     *
+     * @throws IllegalArgumentException if this schema has no codec of that name, or the field's name is not one word.
+     */
+    public Schema inField(final String name, final String field)
+    {
+        final Use use = codecs.get(name);
+        if (null == use || !field.matches("\\S+"))
+        {
+            throw new IllegalArgumentException("the field \"" + field + "\" of " + name + " needs a name without " +
+                "spaces, and a codec that was added before");
+        }
+        final SortedMap<String, Use> named = new TreeMap<>(codecs);
+        named.put(name, new Use(use.codec, use.since, field));
+        return new Schema(version, named);
     }
 
     /**
@@ -154,7 +174,7 @@ public final class Schema
         }
     }
 
-    /** The description: readable text that depends only on the version, the names of the codecs and their types. */
+    /** The description: readable text that depends only on the version, and on the codecs' names, fields and types. */
     @Override
     public String toString()
     {
@@ -166,6 +186,9 @@ public final class Schema
         final SortedMap<String, Optional<Format>> formats = new TreeMap<>();
         codecs.forEach((name, use) -> formats.put(
             name, use.codec instanceof final DerivedCodec<?> derived ? Optional.of(derived.format) : Optional.empty()));
-        return Describer.describe(version, formats, name -> codecs.get(name).since);
+        final Description description = Describer.describe(version, formats, name -> codecs.get(name).since);
+        codecs.forEach((name, use) ->
+            Optional.ofNullable(use.field).ifPresent(field -> description.fields.put(name, field)));
+        return description;
     }
 }

@@ -28,6 +28,7 @@ final class Fills
     private final Tables tables;
     private final DeferredServices services;
     private final RefusalReports reports;
+    private final TableSchema schema;
     private final Rows progress;
     private final ArrayList<BufferFill> all = new ArrayList<>();
     /** Up to this version, no fill waits for its timer to be set. It only saves looking at the tables. */
@@ -35,8 +36,9 @@ final class Fills
     /** The version in force at the last step. */
     private int stepVersion;
 
-    Fills(final Tables tables, final DeferredServices services, final RefusalReports reports)
+    Fills(final Tables tables, final DeferredServices services, final RefusalReports reports, final TableSchema schema)
     {
+        this.schema = schema;
         this.tables = tables;
         this.services = services;
         this.reports = reports;
@@ -63,6 +65,7 @@ final class Fills
         }
         final BufferFill fill = new BufferFill(table, version, source, visitor, progress);
         all.add(fill);
+        schema.onFill(table, source.number());
         all.sort(Comparator.<BufferFill>comparingInt(one -> one.version).thenComparingInt(one -> one.table));
         return fill;
     }

@@ -66,7 +66,7 @@ public final class MessageType<M>
     {
         if (!isNumbered())
         {
-            machine.declareNumbered(number);
+            machine.declareNumbered(this);
             codec = numberedCodec(number, codec);
         }
         return this;

@@ -96,11 +96,6 @@ final class TypedSchema implements StateSchema
     public List<String> misreadingsOf(final String text)
     {
         final Description stored = Description.parse(text);
-        if (stored.version() > ofBuild.version())
-        {
-            // The member stops at that version in any case, and its message then names the right remedy.
-            return List.of();
-        }
         final List<String> found = new ArrayList<>();
         addChanges(stored, TypedMachine.COMMANDS, found);
         for (final int table : tables)

@@ -17,7 +17,8 @@ public final class SchemaOffer
 
     /**
      * Starts a state machine, and returns its schema. Returns null if it has none, and also if it wraps several
-     * machines with schemas, because nothing tells which of them is which in another build.
+     * machines with schemas, because nothing tells which of them is which in another build. A typed machine counts
+     * before untyped ones.
      */
     public static StateSchema takeFrom(final Runnable start)
     {
@@ -30,6 +31,10 @@ public final class SchemaOffer
         finally
         {
             OF_THREAD.remove();
+        }
+        if (offered.stream().anyMatch(StateSchema::hasRecords))
+        {
+            offered.removeIf(schema -> !schema.hasRecords());
         }
         return 1 == offered.size() ? offered.getFirst() : null;
     }

@@ -18,6 +18,12 @@ public interface StateSchema
      */
     String describe();
 
+    /** Whether it describes types, and not only the {@link FieldNames}. */
+    default boolean hasRecords()
+    {
+        return true;
+    }
+
     /** Leaves the tables that are empty now out of the description, until they have rows again. */
     void forgetEmptyTables();
 

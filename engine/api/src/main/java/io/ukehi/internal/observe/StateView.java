@@ -1,7 +1,9 @@
 package io.ukehi.internal.observe;
 
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.UnaryOperator;
 
 /** Shows a state machine's rows, and decodes its bytes. What it cannot decode, it returns as it is. */
@@ -24,6 +26,12 @@ public interface StateView
 
         /** At its start, the machine offers the schema that this function makes for a view of its rows. */
         void describeBy(Function<StateView, StateSchema> schemas);
+
+        /** Says that the field with this object names a {@linkplain FieldNames place}, which came with a version. */
+        void nameBy(Object holder, String place, IntSupplier firstVersion);
+
+        /** The machine's field for each place that has one. */
+        Map<String, String> findFields(Object machine);
     }
 
     /** Whether the table exists and is not empty. It allocates nothing. */

@@ -55,6 +55,8 @@ public final class Comparison
         stored.roots.forEach(comparison::compareRoot);
         current.roots.forEach(comparison::compareRootVersion);
         comparison.compareMessages();
+        comparison.conflicts.addAll(current.fields.movesSince(
+            stored.fields, (now, before) -> current.roots.get(now).since() > stored.version));
         return List.copyOf(comparison.conflicts);
     }
 

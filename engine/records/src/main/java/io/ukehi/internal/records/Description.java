@@ -1,5 +1,6 @@
 package io.ukehi.internal.records;
 
+import io.ukehi.internal.observe.FieldNames;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -28,6 +29,8 @@ import java.util.stream.Stream;
  * record Transfer
  *     from: string
  *     notes: list&lt;string&gt; since 1
+ *
+ * field remarks: notes
  * </pre>
  */
 public final class Description
@@ -65,6 +68,7 @@ public final class Description
     {
     }
 
+    public final FieldNames fields = new FieldNames();
     final long version;
     final SortedMap<String, Root> roots = new TreeMap<>();
     final SortedMap<String, Declaration> declarations = new TreeMap<>();
@@ -106,6 +110,10 @@ public final class Description
     /** Returns the declaration to which the next entry belongs. */
     private Declaration add(final String line, final Declaration current)
     {
+        if (fields.read(line))
+        {
+            return null;
+        }
         final Matcher root = ROOT.matcher(line);
         if (root.matches() && !roots.containsKey(root.group(2)))
         {
@@ -218,6 +226,6 @@ public final class Description
                     .append(sinceText(entry.since)).append('\n');
             }
         });
-        return text.toString();
+        return text + fields.toText();
     }
 }
