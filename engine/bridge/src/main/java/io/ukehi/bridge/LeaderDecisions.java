@@ -110,12 +110,6 @@ final class LeaderDecisions implements Decider
         }
     }
 
-    /** Whether the bridge is known to run in the test kit or in the simulator. */
-    boolean isMemberSimulated()
-    {
-        return null != member && !member.isNode;
-    }
-
     boolean hasMemberFailed()
     {
         return null != member && member.hasFailed;

@@ -6,6 +6,7 @@ import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.ukehi.internal.aeron.version.AeronVersions;
 import io.ukehi.internal.assertion.SingleStart;
 import io.ukehi.internal.statemachine.NewProcessException;
+import io.ukehi.internal.statemachine.NodeLoad;
 import io.ukehi.internal.statemachine.Pushes;
 import io.ukehi.raft.Role;
 import io.ukehi.statemachine.Callback;
@@ -335,7 +336,7 @@ public final class ServiceBridge implements StateMachine
     @Override
     public SnapshotLoader onLoadSnapshot()
     {
-        if (host.hasService() && !isReplacingInProcess && !decisions.isMemberSimulated())
+        if (host.hasService() && !isReplacingInProcess && NodeLoad.isOfNode())
         {
             throw new NewProcessException("the member has stored the leader's snapshot, and stops so that a new " +
                 "process loads it. Start the program again: nothing is lost. A second service in this process would " +
