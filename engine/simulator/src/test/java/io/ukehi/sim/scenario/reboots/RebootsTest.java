@@ -47,7 +47,7 @@ class RebootsTest
     @Test
     void shouldGiveUpTheLogOfOthersBeforeItRefusesACommand()
     {
-        final Reboots world = new Reboots(174432809629320L);
+        final Reboots world = new Reboots(281);
         final boolean[] isReached = {false};
         world.observer = () -> isReached[0] |= world.members.stream().anyMatch(RebootsTest::leadsWithinReserve);
 
