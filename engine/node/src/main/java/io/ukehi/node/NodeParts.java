@@ -182,7 +182,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
             driver.claims(context.clusterId(), context.ipcIngress(), context.parts.frontendConfig().ipcStreamId());
             http = context.groups() > 1 ? null : ServedNode.open(context, served(), security, errors);
             OwnHost.await(context.memberId(), context.listen().host(), context.bootstrapTimeoutNs(), clock, errors);
-            NodeSecurity.refuseExposure(context);
+            SettingsCheck.refuseExposure(context);
             open();
             if (storage.isEmpty())
             {

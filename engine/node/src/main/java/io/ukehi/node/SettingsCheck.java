@@ -31,18 +31,21 @@ import io.ukehi.internal.checks.EntryRange;
 import io.ukehi.internal.http.HttpAddress;
 import io.ukehi.internal.http.HttpToken;
 import io.ukehi.internal.log.IdentityFile;
+import io.ukehi.internal.security.SecuritySetting;
 import io.ukehi.internal.settings.NodeAddress;
 import io.ukehi.internal.settings.Setting;
 import io.ukehi.internal.settings.Settings;
 import io.ukehi.internal.shm.MemberDriver;
 import io.ukehi.internal.statemachine.SkippedCall;
 import java.io.File;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.agrona.BitUtil;
 import org.agrona.Strings;
 
@@ -74,7 +77,7 @@ final class SettingsCheck
         Settings.checkGiven(context.errorHandler(), "errorHandler", problems);
         if (problems.isEmpty())
         {
-            NodeSecurity.checkExposure(context, problems);
+            checkExposure(context, problems);
         }
         return problems;
     }
@@ -92,6 +95,62 @@ final class SettingsCheck
         {
             throw new ConfigurationException(problems);
         }
+    }
+
+    /**
+     * Adds a problem if other hosts could reach a member without security, and its operator has not asked for that.
+     * A name that is still unknown passes, so {@link #refuseExposure} has to follow before the member listens there.
+     */
+    private static void checkExposure(final NodeContext context, final List<String> problems)
+    {
+        if (context.isSecured() || SecuritySetting.isOff(context.securityDirectoryName()))
+        {
+            return;
+        }
+        final InetSocketAddress own = new InetSocketAddress(context.listen().host(), 0);
+        final InetSocketAddress http = context.isHttpOn() ? HttpAddress.parse(context.httpEndpoint(), 0) : null;
+        if (isExposed(own))
+        {
+            problems.add(refusal(context, "this member at " + own.getHostString()));
+        }
+        else if (null != http && isExposed(http))
+        {
+            problems.add(refusal(context, "this member's HTTP endpoint at " + http.getHostString()));
+        }
+    }
+
+    /** @throws ConfigurationException if {@link #checkExposure} finds a problem, now that the names are known. */
+    static void refuseExposure(final NodeContext context)
+    {
+        final List<String> problems = new ArrayList<>();
+        checkExposure(context, problems);
+        if (!problems.isEmpty())
+        {
+            throw new ConfigurationException(problems);
+        }
+    }
+
+    /** Whether a member has no security, and only processes of this machine can be its peers and clients. */
+    static boolean isOnlyOnLoopback(final NodeContext context)
+    {
+        return !context.isSecured() && Stream.of(context.listen(), context.own())
+            .map(address -> new InetSocketAddress(address.host(), 0))
+            .allMatch(address -> !address.isUnresolved() && !isExposed(address));
+    }
+
+    private static boolean isExposed(final InetSocketAddress address)
+    {
+        return !address.isUnresolved() && !address.getAddress().isLoopbackAddress();
+    }
+
+    private static String refusal(final NodeContext context, final String place)
+    {
+        final String name = SECURITY_DIR.property();
+        final String remedy = DriverMode.EXTERNAL == context.driverMode() ?
+            "An external media driver has no security, so leave " + DRIVER_MODE.property() + " unset. " : "";
+        return name + " is not set, and other hosts can reach " + place + ". " + remedy + SecuritySetting.REMEDY +
+            ". Then name that directory in " + name + ". If every host that reaches the member may read and change " +
+            "everything, set " + name + "=" + SecuritySetting.OFF + " instead";
     }
 
     private void checkForm(final String property, final Runnable parser)

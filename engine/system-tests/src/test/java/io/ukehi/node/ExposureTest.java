@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.aeron.Aeron;
 import io.ukehi.Child;
 import io.ukehi.cli.UkehiTool;
 import io.ukehi.internal.cli.Tool;
@@ -13,6 +14,8 @@ import io.ukehi.internal.os.Jvm;
 import io.ukehi.kv.KvStateMachine;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -124,6 +127,23 @@ class ExposureTest
             id -> at("localhost").groups(2).listenHost("0.0.0.0").securityDirectoryName(0 == id ? files : null)))
         {
             assertEquals(files, groups.group(1).context().securityDirectoryName());
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void shouldOpenNoPortForOtherHostsWhenAMemberOfLoopbackHasAClient()
+    {
+        try (UkehiNode node = UkehiNode.launch(at("localhost").ipcIngress(false));
+            Aeron aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(node.context().aeronDirectoryName())))
+        {
+            node.client().submit(new byte[1]).join();
+
+            final List<String> channels = new ArrayList<>();
+            aeron.countersReader().forEach((id, type, key, label) -> channels.add(label));
+            channels.removeIf(label -> !label.startsWith("rcv-channel"));
+            assertEquals(3, channels.size(), "for peers, for clients and for replies: " + channels);
+            assertTrue(channels.stream().noneMatch(label -> label.contains("0.0.0.0")), channels::toString);
         }
     }
 
