@@ -246,6 +246,7 @@
         <field name="groupId" id="2" type="GroupId"/>
         <field name="clusterId" id="3" type="ClusterId"/>
         <field name="clientId" id="4" type="ClientId"/>
+        <field name="isAbandoned" id="5" type="Flag" description="The client gives the session up although its program has not closed it. The session ends as if it had expired"/>
     </sbe:message>
 
     <sbe:message name="OpenSession" id="10" description="A connected client requests a session. If it repeats the request, even to another leader, it gets the same session">

@@ -32,7 +32,7 @@
         <field name="pushRetention" id="6" type="int32" description="Bytes of messages to clients that every replica keeps, from this entry on; entries of release 0.1.0 lack this field"/>
     </sbe:message>
 
-    <sbe:message name="SessionCloseEntry" id="3" description="A client closes its session">
+    <sbe:message name="SessionCloseEntry" id="3" description="A client closes its session. One more byte, 1, follows if the client has abandoned it">
         <field name="sessionId" id="1" type="SessionId"/>
     </sbe:message>
 

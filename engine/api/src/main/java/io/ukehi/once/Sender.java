@@ -5,9 +5,8 @@ import java.util.List;
 /**
  * What a client knows about the name that it holds. Any thread may call these methods.
  * <p>
- * The session of the name's earlier holder stays until it is closed or expires, so this client may wait up to a session
- * timeout for that holder's locks. A command's number takes no bytes if it follows the one before, and 8 bytes after a
- * gap.
+ * The name's earlier holder keeps its locks until their leases end. A command's number takes no bytes if it follows the
+ * one before, and 8 bytes after a gap.
  */
 public interface Sender
 {

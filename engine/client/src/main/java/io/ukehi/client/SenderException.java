@@ -6,7 +6,7 @@ package io.ukehi.client;
  * <p>
  * A client loses its name if another process takes it, an operator removes it, the state machine closes the client's
  * session, a restored cluster replaces the one that the client has used, a recovery has lost its commands, or the
- * client loses the right to write. A session that expires ends its locks, but does not cost the name.
+ * client loses the right to write. A session that expires does not cost the name.
  * <p>
  * The cluster takes up to 1,024 names. Their replies count against the members' memory for kept replies, and the
  * cluster refuses new names while those without a session take a quarter of that memory. With security, a sender's name

@@ -68,7 +68,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * was lost. The client then holds back its commands and all reads but stale ones, until the cluster has applied the
  * command or never will. So the next read of this client is final. The read of another client is not.
  * <p>
- * <b>The client loses its session</b>, and with it the session's locks, in these cases:
+ * <b>The client loses its session</b> in these cases:
  * <ul>
  *   <li>A command has an unknown outcome, and the client has received no reply for {@code ukehi.session.timeout}. The
  *   client then closes the session itself. With the default timeouts, this usually happens as soon as a command times
@@ -1084,6 +1084,7 @@ public final class UkehiClient implements AutoCloseable
         return core.leader().term();
     }
 
+    /** Any thread may ask whether this is {@link State#CLOSED}. That holds before the cluster frees any lock. */
     public State state()
     {
         return core.isClosed() ? State.CLOSED : core.isConnected() ? State.CONNECTED : State.CONNECTING;
@@ -1091,8 +1092,8 @@ public final class UkehiClient implements AutoCloseable
 
     /**
      * The session in the cluster, greater than 0 and greater than all before; 0 while there is none. Any thread may
-     * call this. The client sets the id to 0 first and closes the session afterwards, so the holder of a lock can see
-     * that it is losing the lock.
+     * call this. The client sets the id to 0 first and closes the session afterwards, so a program can see that it is
+     * losing what the session holds.
      */
     public long sessionId()
     {

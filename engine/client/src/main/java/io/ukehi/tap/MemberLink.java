@@ -154,7 +154,7 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link
     {
         if (isAsked)
         {
-            transport.requests().close(member);
+            transport.requests().close(member, false);
         }
         isAsked = false;
         member.isOpen = false;

@@ -499,7 +499,7 @@ final class MemberInMemory<M extends StateMachine> implements ReplicaListener
 
     void closeSession()
     {
-        runUntil(() -> replica.gate().close(clientId) >= 0);
+        runUntil(() -> replica.gate().close(clientId, false) >= 0);
     }
 
     @Override

@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -58,7 +59,6 @@ public final class KvClient
     /** During {@link #once}: the request key, and whether a command has taken it. */
     private RequestKey requestKey;
     private boolean isKeyTaken;
-    private boolean hasWarnedOfLease;
 
     /** Creates a store client on a client that has no other commands in flight during a call. */
     public KvClient(final UkehiClient client)
@@ -324,47 +324,48 @@ public final class KvClient
      */
     public List<KvEntry> scan(final byte[] from, final byte[] to, final byte[] prefix, final int limit)
     {
-        return scan(from, to, prefix, limit, true);
-    }
-
-    /** As {@link #scan(byte[], byte[], byte[], int)}, without the keys that expire. */
-    public List<KvEntry> scanLasting(final byte[] from, final byte[] to, final byte[] prefix, final int limit)
-    {
-        return scan(from, to, prefix, limit, false);
-    }
-
-    private synchronized List<KvEntry> scan(
-        final byte[] from, final byte[] to, final byte[] prefix, final int limit, final boolean isExpiringWanted)
-    {
         final List<KvEntry> entries = new ArrayList<>();
+        scan(from, to, prefix, limit, (entry, expiryNs) -> entries.add(entry));
+        return entries;
+    }
+
+    /**
+     * As {@link #scan(byte[], byte[], byte[], int)}, but also tells when each key expires.
+     *
+     * @param visitor gets each entry with its {@link #expiryNs}. It must not call this client.
+     */
+    public synchronized void scan(
+        final byte[] from, final byte[] to, final byte[] prefix, final int limit,
+        final ObjLongConsumer<KvEntry> visitor)
+    {
+        int left = limit;
         byte[] start = orEmpty(from);
         final byte[] end = orEmpty(to);
         final byte[] beginning = orEmpty(prefix);
-        int flags = 0;
+        int flags = KvCodec.SCAN_WITH_EXPIRY;
         do
         {
             keyBuffer.wrap(start);
             otherBuffer.wrap(end);
             valueBuffer.wrap(beginning);
-            query(KvCodec.encodeScan(command(), 0, flags, limit - entries.size(), KvCodec.MAX_REPLY_LENGTH,
-                keyBuffer, 0, start.length, otherBuffer, 0, end.length, valueBuffer, 0, beginning.length));
+            final int length = KvCodec.encodeScan(command(), 0, 0, left, KvCodec.MAX_REPLY_LENGTH,
+                keyBuffer, 0, start.length, otherBuffer, 0, end.length, valueBuffer, 0, beginning.length);
+            command.putByte(KvCodec.FLAGS_OFFSET, (byte)flags);
+            query(length);
             checkStatus(KvStatus.OK, KvStatus.OK);
             if (0 == reply.entriesLeft())
             {
                 break;
             }
+            left -= reply.entriesLeft();
             while (reply.nextEntry())
             {
-                if (isExpiringWanted || !reply.isExpiring())
-                {
-                    entries.add(entry());
-                }
+                visitor.accept(entry(), reply.expiryNs());
             }
             start = bytes(reply.keyOffset(), reply.keyLength());
-            flags = KvCodec.SCAN_AFTER_FROM;
+            flags |= KvCodec.SCAN_AFTER_FROM;
         }
-        while (reply.isTruncated() && entries.size() < limit);
-        return entries;
+        while (reply.isTruncated() && left > 0);
     }
 
     /** Returns the entries whose keys begin with a prefix, at most {@code limit} of them. */
@@ -494,61 +495,48 @@ public final class KvClient
      * Acquires a lock if it is free. Its holder is the client's session. If the holder asks again, it keeps its token,
      * and its lease begins again. So threads that share a client do not exclude each other.
      * <p>
-     * The lock ends with the session, so <b>it is promised for at most {@link UkehiClient#sessionTimeoutNs()}</b>, and
-     * {@link KvLock#leaseEndTimeNs()} tells that end. A longer lease lasts only while the client is polled and reaches
-     * the cluster, and the first one is logged as a warning. For longer work, use a {@link LeaderLease}.
+     * The lock lasts for its whole lease, also if the client makes no call or loses its session. It is free earlier if
+     * it is released or broken, or if the program closes the client while that still has the session. A holder with a
+     * new session can renew and release the lock, but cannot acquire it again before it is free.
      *
      * @param name    the name of the lock: a key of the store that has no other value.
      * @param leaseNs the time after which the lock is free again, in nanoseconds of cluster time, 1 to
-     *                {@link KvCodec#MAX_LEASE_NS}. The lock is free earlier if it is released, or the session ends.
+     *                {@link KvCodec#MAX_LEASE_NS}.
      * @return the lock with its fencing token, or null if another session holds it.
+     * @throws KvException if the lease is longer than {@link UkehiClient#sessionTimeoutNs()}, and the store's state
+     *                     machine version has no such leases yet.
      */
     public synchronized KvLock acquire(final String name, final long leaseNs)
     {
-        return warnIfCut(acquireQuietly(name, leaseNs), leaseNs);
-    }
-
-    /** As {@link #acquire}, for a caller that allows for the session timeout. */
-    synchronized KvLock acquireQuietly(final String name, final long leaseNs)
-    {
         final byte[] key = name.getBytes(UTF_8);
         keyBuffer.wrap(key);
-        request(KvCodec.encodeAcquire(command(), 0, keyBuffer, 0, key.length, leaseNs));
-        return KvStatus.OK == checkStatus(KvStatus.OK, KvStatus.HELD) ? lock(name, leaseNs) : null;
+        requestLease(KvCodec.encodeAcquire(command(), 0, keyBuffer, 0, key.length, leaseNs), leaseNs);
+        return KvStatus.OK == checkStatus(KvStatus.OK, KvStatus.HELD) ? lock(name) : null;
     }
 
     /**
-     * Renews the lease of a lock, with the limit that {@link #acquire} has.
+     * Renews the lease of a lock. The lease is as in {@link #acquire}.
      *
-     * @return the lock with the same token; null if it is no longer held, because its lease has ended, another client
-     *         has acquired or broken it, or the session has changed.
+     * @return the lock with the same token; null if it is no longer held, because its lease has ended, or it was
+     *         released or broken.
      */
     public synchronized KvLock renew(final KvLock lock, final long leaseNs)
     {
-        return warnIfCut(renewQuietly(lock, leaseNs), leaseNs);
-    }
-
-    /** As {@link #renew}, for a caller that allows for the session timeout. */
-    synchronized KvLock renewQuietly(final KvLock lock, final long leaseNs)
-    {
         final byte[] key = lock.name().getBytes(UTF_8);
         keyBuffer.wrap(key);
-        request(KvCodec.encodeRenew(command(), 0, keyBuffer, 0, key.length, lock.token(), leaseNs));
-        return KvStatus.OK == checkStatus(KvStatus.OK, KvStatus.NOT_HELD) ? lock(lock.name(), leaseNs) : null;
+        requestLease(KvCodec.encodeRenew(command(), 0, keyBuffer, 0, key.length, lock.token(), leaseNs), leaseNs);
+        return KvStatus.OK == checkStatus(KvStatus.OK, KvStatus.NOT_HELD) ? lock(lock.name()) : null;
     }
 
-    /** Only a warning, because a program that polls may want a long lease that ends with its session. */
-    private KvLock warnIfCut(final KvLock lock, final long leaseNs)
+    /** The command also renews the session, so every version of the store keeps a lease up to the session timeout. */
+    private void requestLease(final int length, final long leaseNs)
     {
-        if (null != lock && leaseNs > client.sessionTimeoutNs() && !hasWarnedOfLease)
+        if (leaseNs > client.sessionTimeoutNs())
         {
-            hasWarnedOfLease = true;
-            System.getLogger(KvClient.class.getPackageName()).log(System.Logger.Level.WARNING, "the lock \"" +
-                lock.name() + "\" is promised for " + client.sessionTimeoutNs() / 1_000_000 + " ms, and not for its " +
-                "lease of " + leaseNs / 1_000_000 + " ms, because it ends with the client's session: renew it in " +
-                "time, as LeaderLease does, or raise ukehi.session.timeout");
+            command.putByte(KvCodec.FLAGS_OFFSET, (byte)KvCodec.WHOLE_LEASE);
         }
-        return lock;
+        request(length);
+        checkKnown("leases above the session timeout");
     }
 
     /** Releases a lock; returns whether it was still held. */
@@ -565,12 +553,9 @@ public final class KvClient
         return client;
     }
 
-    /** The command has also renewed the session, which the cluster keeps for at least one session timeout. */
-    private KvLock lock(final String name, final long leaseNs)
+    private KvLock lock(final String name)
     {
-        final long uncertainNs = Math.max(0, leaseNs - client.sessionTimeoutNs());
-        final long leaseEndNs = reply.buffer().getLong(reply.valueOffset(), LITTLE_ENDIAN);
-        return new KvLock(name, reply.version(), leaseEndNs - uncertainNs);
+        return new KvLock(name, reply.version(), reply.buffer().getLong(reply.valueOffset(), LITTLE_ENDIAN));
     }
 
     private void wrap(final byte[] key, final byte[] value)

@@ -34,17 +34,18 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  *           | op |flag| fromLength | limit | byteLimit | toLength | prefixLength |  from  |  to  |  prefix  |
  *           | u8 | u8 |    u16     |  i32  |    i32    |   u16    |     u16      |        |      |          |
  *           +----+----+------------+-------+-----------+----------+--------------+--------+------+----------+
- *           flag: SCAN_AFTER_FROM
+ *           flag: SCAN_AFTER_FROM; only in a query, 2 asks when the keys expire
  *  ACQUIRE   0    1    2           4          12
  *           +----+----+-----------+----------+-------+
- *           | op |res | keyLength | lease ns |  key  |
+ *           | op |flag| keyLength | lease ns |  key  |
  *           | u8 | u8 |    u16    |   i64    |       |
  *           +----+----+-----------+----------+-------+
  *  RENEW     0    1    2           4          12       20
  *           +----+----+-----------+----------+--------+-------+
- *           | op |res | keyLength | lease ns | token  |  key  |
+ *           | op |flag| keyLength | lease ns | token  |  key  |
  *           | u8 | u8 |    u16    |   i64    |  u64   |       |
  *           +----+----+-----------+----------+--------+-------+
+ *           flag of both: 1 if a store whose locks still end with their sessions must answer MALFORMED
  *  RELEASE   0    1    2           4        12
  *           +----+----+-----------+--------+-------+
  *           | op |res | keyLength | token  |  key  |
@@ -62,7 +63,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  *  scan     | keyLength  | flag |  valueLength   |   version   |  key  |  value  |
  *           |    u16     | u16  |      i32       |     i64     |       |         |
  *           +------------+------+----------------+-------------+-------+---------+
- *           flag: 1 if the key expires
+ *           flag: 1 if the key expires, and 3 if the cluster time of that (i64) also follows the value
  * </pre>
  * In the reply to a successful ACQUIRE or RENEW, and to an ACQUIRE of a lock that is HELD, the version is the holder's
  * fencing token, and the value is the cluster time at which the lease ends (i64, nanoseconds since the epoch). In the
@@ -138,6 +139,11 @@ public final class KvCodec
      * scan. A CAS with two such values does not fit, but one that expects a version does.
      */
     public static final int MAX_VALUE_LENGTH = 1024 * 1024 - 8 * 1024;
+
+    /** Flag of a SCAN that is a query: the entries of keys that expire end with that time. */
+    static final int SCAN_WITH_EXPIRY = 2;
+    /** Flag of an ACQUIRE or a RENEW: a state machine version that may cut the lease short refuses the command. */
+    static final int WHOLE_LEASE = 1;
 
     static final int OP_OFFSET = 0;
     static final int FLAGS_OFFSET = 1;
@@ -384,7 +390,7 @@ public final class KvCodec
     }
 
     /**
-     * Writes a RENEW: renews the lease of a lock that the session holds.
+     * Writes a RENEW: renews the lease of a lock, which then belongs to the command's session.
      *
      * @param token   the fencing token with which the lock was acquired.
      * @param leaseNs the new lease, as in {@link #encodeAcquire}.

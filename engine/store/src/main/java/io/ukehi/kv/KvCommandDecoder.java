@@ -34,7 +34,7 @@ final class KvCommandDecoder
     int prefixLength;
     /** ACQUIRE and RENEW: 1 to {@link KvCodec#MAX_LEASE_NS}. */
     long leaseNs;
-    /** Cluster time at which the value expires that the command sets; 0 if it does not. Set by transactions. */
+    /** Cluster time at which the value expires that the command sets; 0 if it does not. The store sets it. */
     long expiryNs;
 
     /**
@@ -80,6 +80,24 @@ final class KvCommandDecoder
         };
     }
 
+    /** Whether a state machine version takes this as a command. It may be called for any result of {@link #wrap}. */
+    boolean isKnownIn(final int rulesVersion)
+    {
+        return switch (op)
+        {
+            case KvCodec.OP_TXN -> rulesVersion >= KvStateMachine.WATCH_RULES;
+            case KvCodec.OP_ACQUIRE, KvCodec.OP_RENEW -> 0 == flags || rulesVersion >= KvStateMachine.WHOLE_LEASE_RULES;
+            case KvCodec.OP_SCAN -> !isExpiryWanted();
+            default -> true;
+        };
+    }
+
+    /** SCAN: whether its entries tell when their keys expire. */
+    boolean isExpiryWanted()
+    {
+        return 0 != (flags & KvCodec.SCAN_WITH_EXPIRY);
+    }
+
     /** SCAN: whether it begins after the key {@code from}. */
     boolean isAfterFrom()
     {
@@ -110,12 +128,14 @@ final class KvCommandDecoder
 
     private int wrapKeyCommand(final int offset, final int length, final int keyAt)
     {
-        if (length < keyAt || 0 != flags || 0 == keyLength || keyAt + keyLength != length)
+        final boolean hasLease = KvCodec.OP_ACQUIRE == op || KvCodec.OP_RENEW == op;
+        if (length < keyAt || flags > (hasLease ? KvCodec.WHOLE_LEASE : 0) || 0 == keyLength ||
+            keyAt + keyLength != length)
         {
             return KvStatus.MALFORMED;
         }
         keyOffset = offset + keyAt;
-        if (KvCodec.OP_ACQUIRE == op || KvCodec.OP_RENEW == op)
+        if (hasLease)
         {
             leaseNs = buffer.getLong(offset + KvCodec.LEASE_OFFSET, LITTLE_ENDIAN);
             if (leaseNs < 1 || leaseNs > KvCodec.MAX_LEASE_NS)
@@ -148,7 +168,7 @@ final class KvCommandDecoder
 
     private int wrapScan(final int offset, final int length)
     {
-        if (length < KvCodec.SCAN_FROM_OFFSET || 0 != (flags & ~KvCodec.SCAN_AFTER_FROM))
+        if (length < KvCodec.SCAN_FROM_OFFSET || 0 != (flags & ~(KvCodec.SCAN_AFTER_FROM | KvCodec.SCAN_WITH_EXPIRY)))
         {
             return KvStatus.MALFORMED;
         }

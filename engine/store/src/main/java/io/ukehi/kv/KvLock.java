@@ -7,9 +7,8 @@ package io.ukehi.kv;
  * @param name           the key of the lock.
  * @param token          the fencing token of this acquisition, which is greater than that of every earlier holder.
  * @param leaseEndTimeNs the cluster time until which the lock is held without any further call, in nanoseconds since
- *                       the epoch. That is the end of the lease or of one session timeout, whichever comes first. A
- *                       holder must not compare it with its own clock, but count that length from the time of its
- *                       request (see {@link LeaderLease}).
+ *                       the epoch. A holder must not compare it with its own clock, but count the lease from the time
+ *                       of its request (see {@link LeaderLease}).
  */
 public record KvLock(String name, long token, long leaseEndTimeNs)
 {

@@ -1,6 +1,7 @@
 package io.ukehi.kv;
 
 import io.ukehi.internal.table.Arena;
+import io.ukehi.internal.table.TreeRecord;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 
@@ -8,6 +9,10 @@ import io.ukehi.statemachine.Reply;
  * Executes the commands for locks. A lock is free if its key has no value, or if cluster time has reached the end of
  * its lease. The session that acquires it holds it under the fencing token of that command, which is greater than the
  * tokens of all earlier holders. Renewing and releasing need this token.
+ * <p>
+ * A lock is a key that expires at the end of its lease. It outlives a session that its holder has not closed, so the
+ * holder may renew or release it in its next session. Before {@link KvStateMachine#WHOLE_LEASE_RULES}, a lock did not
+ * expire, and belonged to one session, with which it ended.
  * <p>
  * Time is the cluster time of the command, so all replicas decide the same. Owned by the duty-cycle thread.
  */
@@ -59,24 +64,39 @@ record KvLockCommands(KvStateMachine store, KvLocks locks, KvCommandDecoder comm
         }
     }
 
-    /** Releases the locks of a session that has ended. */
-    void onSessionClosed(final long session)
+    /** Releases the locks of a session that has ended. If leases are kept, those stay that expire by themselves. */
+    void onSessionClosed(final long session, final boolean areLeasesKept)
     {
-        for (long lock = locks.find(session); Arena.NULL != lock; lock = locks.find(session))
+        long lock = locks.find(session);
+        while (Arena.NULL != lock)
         {
-            store.remove(store.tree().locate(lock));
+            if (areLeasesKept && TreeRecord.isExpiring(store.arena().chunk(lock), Arena.offset(lock)))
+            {
+                lock = locks.findNext(session);
+            }
+            else
+            {
+                store.remove(store.tree().locate(lock));
+                lock = locks.find(session);
+            }
         }
     }
 
     private boolean isHolder(final long record, final CommandHeader header)
     {
         return Arena.NULL != record && locks.isLock(record) && locks.token(record) == command.token() &&
-            locks.session(record) == header.sessionId();
+            (isLeaseWhole(header) || locks.session(record) == header.sessionId());
+    }
+
+    private static boolean isLeaseWhole(final CommandHeader header)
+    {
+        return header.rulesVersion() >= KvStateMachine.WHOLE_LEASE_RULES;
     }
 
     private void hold(final long record, final CommandHeader header, final long token, final Reply reply)
     {
         final long leaseEndNs = header.clusterTimeNs() + command.leaseNs;
+        command.expiryNs = isLeaseWhole(header) ? leaseEndNs : 0;
         if (store.set(
             record, header.index(), locks.value(header.sessionId(), token, leaseEndNs), 0, KvLocks.LENGTH))
         {

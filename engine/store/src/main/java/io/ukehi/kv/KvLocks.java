@@ -16,9 +16,9 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  *  |  "ukehilck"   |  session i64 | token u64| leaseEnd i64|    little-endian
  *  +---------------+--------------+----------+-------------+
  * </pre>
- * The session holds a lock until cluster time reaches the end of the lease, the session ends, or the key is deleted or
- * gets another value. Digest, snapshots and scans treat a lock like any value. Every client that may write to the store
- * can break it; protected resources then refuse the former holder by its token.
+ * A lock is held until cluster time reaches the end of the lease, the client closes the session, or the key is deleted
+ * or gets another value. Digest, snapshots and scans treat a lock like any value. Every client that may write to the
+ * store can break it; protected resources then refuse the former holder by its token.
  * <p>
  * Owned by the duty-cycle thread; allocates nothing on the heap.
  */
@@ -127,7 +127,17 @@ final class KvLocks
     /** The first lock of a session; {@link Arena#NULL} if there is none. */
     long find(final long session)
     {
-        final long record = index.seek(session);
+        return ifOf(session, index.seek(session));
+    }
+
+    /** As {@link #find}, for the lock after the one that was found last. The index must not have changed since. */
+    long findNext(final long session)
+    {
+        return ifOf(session, index.seekNext());
+    }
+
+    private long ifOf(final long session, final long record)
+    {
         return Arena.NULL != record && session == session(record) ? record : Arena.NULL;
     }
 }

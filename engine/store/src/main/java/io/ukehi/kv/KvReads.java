@@ -15,6 +15,8 @@ final class KvReads
 {
     /** Flag of an entry: the key expires. */
     static final int EXPIRES = 1;
+    /** Flag of an entry: the time at which the key expires follows the value. */
+    static final int HAS_EXPIRY = 2;
 
     private final KvStateMachine store;
     private final Arena arena;
@@ -131,8 +133,13 @@ final class KvReads
     {
         final UnsafeBuffer chunk = arena.chunk(record);
         final int offset = Arena.offset(record);
-        return KvCodec.ENTRY_HEADER_LENGTH +
-            TreeRecord.keyLength(chunk, offset) + TreeRecord.valueLength(chunk, offset);
+        return KvCodec.ENTRY_HEADER_LENGTH + TreeRecord.keyLength(chunk, offset) +
+            TreeRecord.valueLength(chunk, offset) + (hasExpiry(chunk, offset) ? Long.BYTES : 0);
+    }
+
+    private boolean hasExpiry(final UnsafeBuffer chunk, final int offset)
+    {
+        return command.isExpiryWanted() && TreeRecord.isExpiring(chunk, offset);
     }
 
     private void putEntry(final MutableDirectBuffer buffer, final int at, final long record)
@@ -142,8 +149,14 @@ final class KvReads
         final int keyLength = TreeRecord.keyLength(chunk, offset);
         final int valueLength = TreeRecord.valueLength(chunk, offset);
         buffer.putShort(at + KvCodec.ENTRY_KEY_LENGTH_OFFSET, (short)keyLength, LITTLE_ENDIAN);
-        buffer.putShort(at + KvCodec.ENTRY_FLAGS_OFFSET,
-            (short)(TreeRecord.isExpiring(chunk, offset) ? KvReads.EXPIRES : 0), LITTLE_ENDIAN);
+        int flags = TreeRecord.isExpiring(chunk, offset) ? EXPIRES : 0;
+        if (hasExpiry(chunk, offset))
+        {
+            flags |= HAS_EXPIRY;
+            buffer.putLong(at + KvCodec.ENTRY_HEADER_LENGTH + keyLength + valueLength,
+                TreeRecord.expiryNs(chunk, offset), LITTLE_ENDIAN);
+        }
+        buffer.putShort(at + KvCodec.ENTRY_FLAGS_OFFSET, (short)flags, LITTLE_ENDIAN);
         buffer.putInt(at + KvCodec.ENTRY_VALUE_LENGTH_OFFSET, valueLength, LITTLE_ENDIAN);
         buffer.putLong(at + KvCodec.ENTRY_VERSION_OFFSET, TreeRecord.version(chunk, offset), LITTLE_ENDIAN);
         buffer.putBytes(

@@ -111,6 +111,13 @@ public final class KvReplyDecoder
         return isExpiring;
     }
 
+    /** The cluster time at which the current entry's key expires; 0 if it does not, or the scan has not asked. */
+    long expiryNs()
+    {
+        final int at = valueOffset + valueLength;
+        return at < nextEntryOffset ? buffer.getLong(at, LITTLE_ENDIAN) : 0;
+    }
+
     /** Returns the offset of the current entry's key in {@link #buffer()}. */
     public int keyOffset()
     {
@@ -158,12 +165,22 @@ public final class KvReplyDecoder
         keyLength = buffer.getShort(at + KvCodec.ENTRY_KEY_LENGTH_OFFSET, LITTLE_ENDIAN) & 0xFFFF;
         valueLength = buffer.getInt(at + KvCodec.ENTRY_VALUE_LENGTH_OFFSET, LITTLE_ENDIAN);
         version = buffer.getLong(at + KvCodec.ENTRY_VERSION_OFFSET, LITTLE_ENDIAN);
-        isExpiring = KvReads.EXPIRES == buffer.getShort(at + KvCodec.ENTRY_FLAGS_OFFSET, LITTLE_ENDIAN);
+        isExpiring = 0 != (flagsAt(at) & KvReads.EXPIRES);
         keyOffset = at + KvCodec.ENTRY_HEADER_LENGTH;
         valueOffset = keyOffset + keyLength;
-        nextEntryOffset = valueOffset + valueLength;
+        nextEntryOffset = valueOffset + valueLength + expiryLengthAt(at);
         Invariant.check(nextEntryOffset <= limit, "an entry ends within its reply", nextEntryOffset, limit);
         return true;
+    }
+
+    private int flagsAt(final int entryOffset)
+    {
+        return buffer.getShort(entryOffset + KvCodec.ENTRY_FLAGS_OFFSET, LITTLE_ENDIAN);
+    }
+
+    private int expiryLengthAt(final int entryOffset)
+    {
+        return 0 != (flagsAt(entryOffset) & KvReads.HAS_EXPIRY) ? Long.BYTES : 0;
     }
 
     private boolean areEntriesWhole(final int count)
@@ -177,12 +194,12 @@ public final class KvReplyDecoder
             }
             final int entryKeyLength = buffer.getShort(at + KvCodec.ENTRY_KEY_LENGTH_OFFSET, LITTLE_ENDIAN) & 0xFFFF;
             final int entryValueLength = buffer.getInt(at + KvCodec.ENTRY_VALUE_LENGTH_OFFSET, LITTLE_ENDIAN);
-            final int room = limit - at - KvCodec.ENTRY_HEADER_LENGTH - entryKeyLength;
-            if (entryValueLength < 0 || entryValueLength > room)
+            final int otherLength = KvCodec.ENTRY_HEADER_LENGTH + entryKeyLength + expiryLengthAt(at);
+            if (entryValueLength < 0 || entryValueLength > limit - at - otherLength)
             {
                 return false;
             }
-            at += KvCodec.ENTRY_HEADER_LENGTH + entryKeyLength + entryValueLength;
+            at += otherLength + entryValueLength;
         }
         return count >= 0 && at == limit;
     }

@@ -15,6 +15,7 @@ import io.ukehi.internal.table.TreeRecord;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.Services;
+import io.ukehi.statemachine.SessionEnd;
 import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.statemachine.SnapshotTask;
 import io.ukehi.statemachine.StateMachine;
@@ -54,9 +55,11 @@ public final class KvStateMachine implements StateMachine
     public static final int ENTRY_OVERHEAD = MemoryRule.RECORD_OVERHEAD;
 
     /** First state machine version with WATCH, TXN and keys that expire. */
-    private static final int WATCH_RULES = 1;
+    static final int WATCH_RULES = 1;
     /** First state machine version with the condition {@link KvCodec#EXPECT_NO_LOCK}. */
     static final int NO_LOCK_RULES = 2;
+    /** First state machine version in which a lock lasts for its whole lease, and is a key that expires then. */
+    static final int WHOLE_LEASE_RULES = 3;
 
     // Digest of an empty store. It must not be 0, which means "no digest".
     private static final long EMPTY_DIGEST = 0x756B_6568_692D_6B76L;
@@ -87,6 +90,8 @@ public final class KvStateMachine implements StateMachine
     private long hashSum = 0;
     /** Highest version of any record that was ever written. */
     private long lastVersion = 0;
+    /** The version in force, for callbacks without a header. */
+    private int rulesVersion = 0;
 
     /**
      * Creates a store that may use all direct memory of this process, or its share if the member has several groups.
@@ -162,7 +167,13 @@ public final class KvStateMachine implements StateMachine
     @Override
     public int rulesVersion()
     {
-        return NO_LOCK_RULES;
+        return WHOLE_LEASE_RULES;
+    }
+
+    @Override
+    public void onRulesVersion(final int version)
+    {
+        rulesVersion = version;
     }
 
     @Override
@@ -204,9 +215,9 @@ public final class KvStateMachine implements StateMachine
         final CommandHeader header, final DirectBuffer buffer, final int offset, final int length, final Reply reply)
     {
         int status = command.wrap(buffer, offset, length);
-        if (KvStatus.OK == status && KvCodec.OP_TXN == command.op && header.rulesVersion() < WATCH_RULES)
+        if (!command.isKnownIn(header.rulesVersion()))
         {
-            // Members that do not know this operation give the same answer.
+            // Members that do not know this command give the same answer.
             status = KvStatus.MALFORMED;
         }
         if (KvStatus.OK != status)
@@ -272,11 +283,19 @@ public final class KvStateMachine implements StateMachine
         return true;
     }
 
-    /** Releases the locks that the session holds. */
+    /** Releases the locks of a session that its client has closed. */
     @Override
     public void onSessionClosed(final long sessionId, final long clusterTimeNs)
     {
-        lockCommands.onSessionClosed(sessionId);
+        onSessionClosed(sessionId, clusterTimeNs, SessionEnd.CLOSED_BY_CLIENT);
+    }
+
+    /** Unless the client has closed the session, its program may still rely on its locks, so those stay. */
+    @Override
+    public void onSessionClosed(final long sessionId, final long clusterTimeNs, final SessionEnd reason)
+    {
+        final boolean areLeasesKept = SessionEnd.CLOSED_BY_CLIENT != reason && rulesVersion >= WHOLE_LEASE_RULES;
+        lockCommands.onSessionClosed(sessionId, areLeasesKept);
         expiry.setTimer();
     }
 
@@ -511,7 +530,7 @@ public final class KvStateMachine implements StateMachine
         final long oldRecord, final long index, final DirectBuffer value, final int valueOffset, final int valueLength)
     {
         final long oldBytes = Arena.NULL == oldRecord ? 0 : usedBytesOf(oldRecord);
-        final boolean hasRoom = hasRoomFor(usedBytes(command.keyLength, valueLength, false) - oldBytes);
+        final boolean hasRoom = hasRoomFor(usedBytes(command.keyLength, valueLength, 0 != command.expiryNs) - oldBytes);
         if (hasRoom)
         {
             replace(oldRecord, index, value, valueOffset, valueLength);

@@ -1,6 +1,7 @@
 package io.ukehi.kv;
 
 import io.ukehi.client.OutcomeUnknownException;
+import io.ukehi.client.UkehiClient.State;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.client.UkehiClientException;
 import java.util.concurrent.TimeUnit;
@@ -21,14 +22,14 @@ import java.util.concurrent.TimeUnit;
  * program works most of the time, and the token makes sure that two never do.
  * <p>
  * The lease counts from the time before the request was sent, on this program's monotonic clock, and is a twentieth
- * shorter than the cluster's, because clocks differ. A session that expires loses its locks, so a lease counts for no
- * longer than {@code ukehi.session.timeout}. It is renewed after a third of that time. It ends at once when the client
- * is closed or learns that its session has ended. A call that times out does not end it. The client's clock
- * limits the lease too, so a program that passes milliseconds or an old time does not trust it for longer.
+ * shorter than the cluster's, because clocks differ. It is renewed after a third of its time, or of
+ * {@code ukehi.session.timeout} if that is shorter. It ends at once when the client is closed. A call that times out
+ * does not end it. The client's clock limits the lease too, so a program that passes milliseconds or an old time does
+ * not trust it for longer.
  * <p>
- * In three cases the holder cannot learn in time that it has lost the lock: the state machine has closed the holder's
- * session, somebody has deleted the key, or cluster time has followed a wrong wall clock after all members were down.
- * Then only the token protects the resource.
+ * In three cases the holder cannot learn in time that it has lost the lock: somebody has deleted the key, the cluster
+ * was restored, or cluster time has followed a wrong wall clock after all members were down. Then only the token
+ * protects the resource.
  * <p>
  * While another program has the lock, this one reads it every 100 ms, and tries to acquire it at least once a second.
  * <p>
@@ -40,12 +41,17 @@ public final class LeaderLease
     /** The result of {@link #token()} while the lock is not held. No token has this value. */
     public static final long NO_TOKEN = 0;
 
+    private static final long ANY_SESSION = -1;
     private static final int RENEWALS = 3;
     private static final int DRIFT_PART = 20;
     private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long MAX_RETRY_NS = TimeUnit.SECONDS.toNanos(1);
 
-    /** A lock, the session that holds it, and when the trust in it ends, by the program's and the client's clock. */
+    /**
+     * A lock, and when the trust in it ends, by the program's and the client's clock.
+     *
+     * @param sessionId the session with which the lock may end; {@link #ANY_SESSION} if it outlives sessions.
+     */
     private record Held(KvLock lock, long sessionId, long endNs, long clientEndNs)
     {
     }
@@ -96,22 +102,22 @@ public final class LeaderLease
             return isHeld(nowNs);
         }
         final Held before = held;
-        final KvLock lock = null == before ? acquire() : store.renewQuietly(before.lock, leaseNs);
+        final KvLock lock = null == before ? acquire() : store.renew(before.lock, leaseNs);
         unreleased = lock;
-        // The request was also a keep-alive for the session.
-        final long safeNs = Math.min(leaseNs, client.sessionTimeoutNs());
-        // The reply may have come together with the end of its session.
-        final long sessionId = client.sessionId();
-        final long trustNs = safeNs - safeNs / DRIFT_PART;
+        // An old version of the store grants a short lease too, and frees it with the session. The reply may have come
+        // together with the end of that.
+        final long sessionId = leaseNs > client.sessionTimeoutNs() ? ANY_SESSION : client.sessionId();
+        final long trustNs = leaseNs - leaseNs / DRIFT_PART;
+        final long renewalNs = Math.min(leaseNs, client.sessionTimeoutNs()) / RENEWALS;
         held = null == lock || 0 == sessionId ? null : new Held(lock, sessionId, nowNs + trustNs, askedNs + trustNs);
-        dueNs = nowNs + Math.min(safeNs / RENEWALS, null == held ? MAX_RETRY_NS : Long.MAX_VALUE);
+        dueNs = nowNs + Math.min(renewalNs, null == held ? MAX_RETRY_NS : Long.MAX_VALUE);
         clientDueNs = askedNs + (dueNs - nowNs);
         lookDueNs = nowNs + LOOK_NS;
         hasBegun = true;
         return isHeld(nowNs + client.nanoClock().nanoTime() - askedNs);
     }
 
-    /** A read needs no entry in the log. It shows a lock that was released, but not a lease that has run out. */
+    /** A read needs no entry in the log. A lock of an old version stays when its lease has run out. */
     private boolean looksFree(final long nowNs)
     {
         if (null != held || nowNs - lookDueNs < 0)
@@ -128,7 +134,7 @@ public final class LeaderLease
         isPerhapsAcquired = true;
         try
         {
-            unreleased = store.acquireQuietly(name, leaseNs);
+            unreleased = store.acquire(name, leaseNs);
             isPerhapsAcquired = false;
             return unreleased;
         }
@@ -147,8 +153,8 @@ public final class LeaderLease
     public boolean isHeld(final long nowNs)
     {
         final Held now = held;
-        return null != now && nowNs - now.endNs < 0 &&
-            client.nanoClock().nanoTime() - now.clientEndNs < 0 && now.sessionId == client.sessionId();
+        return null != now && nowNs - now.endNs < 0 && client.nanoClock().nanoTime() - now.clientEndNs < 0 &&
+            (ANY_SESSION == now.sessionId ? State.CLOSED != client.state() : now.sessionId == client.sessionId());
     }
 
     /**

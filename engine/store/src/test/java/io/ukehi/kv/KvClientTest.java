@@ -14,6 +14,7 @@ import io.ukehi.client.UkehiClientException;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
@@ -96,6 +97,38 @@ class KvClientTest
     private static byte[] bytes(final String text)
     {
         return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void shouldRefuseALeaseThatTheVersionInForceWouldCutShort()
+    {
+        final long longNs = kv.client().sessionTimeoutNs() + 1;
+        applier.harness.rulesVersion = KvStateMachine.WHOLE_LEASE_RULES - 1;
+        assertEquals(KvStatus.MALFORMED, assertThrows(KvException.class, () -> kv.acquire("a", longNs)).status());
+        assertNull(kv.get("a"));
+        final KvLock lock = kv.acquire("a", longNs - 1);
+        assertThrows(KvException.class, () -> kv.renew(lock, longNs));
+        applier.harness.rulesVersion = KvStateMachine.WHOLE_LEASE_RULES;
+        assertEquals(longNs, kv.renew(lock, longNs).leaseEndTimeNs());
+    }
+
+    @Test
+    void shouldTellWhenTheKeysOfAScanExpireButNotInACommand()
+    {
+        applier.harness.rulesVersion = KvStateMachine.WHOLE_LEASE_RULES;
+        final byte[] longestKey = new byte[KvCodec.MAX_KEY_LENGTH];
+        kv.put(longestKey, new byte[KvCodec.MAX_VALUE_LENGTH], 7);
+        kv.put(bytes("a"), new byte[100_000]);
+        kv.put("b", "", 9);
+        final List<Long> expiries = new ArrayList<>();
+        kv.scan(null, null, null, 10, (entry, expiryNs) -> expiries.add(expiryNs));
+        assertEquals(List.of(7L, 0L, 9L), expiries);
+
+        final KvHarness harness = applier.harness;
+        final int length = KvCodec.encodeScan(
+            harness.command, 0, 0, 1, 1, harness.command, 0, 0, harness.command, 0, 0, harness.command, 0, 0);
+        harness.command.putByte(KvCodec.FLAGS_OFFSET, (byte)KvCodec.SCAN_WITH_EXPIRY);
+        assertEquals(KvStatus.MALFORMED, harness.apply(length));
     }
 
     @Test

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import io.ukehi.statemachine.KeptRecords;
+import io.ukehi.statemachine.SessionEnd;
 import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.statemachine.SnapshotTask;
 import java.lang.management.ManagementFactory;
@@ -15,6 +16,7 @@ import java.nio.ByteOrder;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The behaviour of locks, command by command. */
@@ -265,6 +267,65 @@ class KvLockTest
         }
         assertEquals(0, loaded.store.size());
         assertEquals(0, kv.store.size());
+    }
+
+    private static void useWholeLeases(final KvHarness harness)
+    {
+        harness.rulesVersion = KvStateMachine.WHOLE_LEASE_RULES;
+        harness.store.onRulesVersion(harness.rulesVersion);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"EXPIRED", "CLOSED_BY_STATE_MACHINE"})
+    void shouldLastForItsLeaseAndThenVanishWhenItsHolderHasNotClosedTheSession(final SessionEnd reason)
+    {
+        useWholeLeases(kv);
+        acquire(7);
+        kv.store.onSessionClosed(7, 0, reason);
+        kv.pass(LEASE - 1);
+        assertEquals(KvStatus.HELD, acquire(8));
+        kv.pass(1);
+        assertEquals(KvStatus.NOT_FOUND, kv.get(NAME));
+        assertEquals(0, kv.store.usedBytes());
+    }
+
+    @Test
+    void shouldBeRenewedReleasedAndClosedInTheHoldersNextSession()
+    {
+        useWholeLeases(kv);
+        acquire(7);
+        final long token = kv.reply.version();
+        kv.store.onSessionClosed(7, 0, SessionEnd.EXPIRED);
+        kv.pass(LEASE - 1);
+        assertEquals(KvStatus.NOT_HELD, renew(8, token + 1));
+        assertEquals(KvStatus.OK, renew(8, token));
+        kv.pass(LEASE - 1);
+        assertEquals(KvStatus.HELD, acquire(9));
+        kv.store.onSessionClosed(8, 0, SessionEnd.CLOSED_BY_CLIENT);
+        assertEquals(KvStatus.OK, acquire(9));
+        assertEquals(KvStatus.OK, release(10, kv.reply.version()));
+    }
+
+    /** The locks of the earlier version do not expire, so nothing else would ever remove them. */
+    @Test
+    void shouldEndWithItsSessionOnlyIfAnEarlierVersionHasGrantedItAlsoAfterASnapshot()
+    {
+        for (int i = 0; i < 100; i++)
+        {
+            kv.rulesVersion = KvStateMachine.WHOLE_LEASE_RULES - i % 2;
+            name.wrap(("lock " + i).getBytes(UTF_8));
+            acquire(7);
+        }
+        final KvHarness loaded = new KvHarness();
+        useWholeLeases(loaded);
+        final SnapshotLoader loader = loaded.store.onLoadSnapshot();
+        final SnapshotTask task = kv.store.onTakeSnapshot();
+        assertTrue(task.doWork(KeptRecords.into(loader)));
+        task.close();
+        loader.onEnd();
+        loaded.store.onSessionClosed(7, 0, SessionEnd.EXPIRED);
+        assertEquals(50, loaded.store.size());
+        assertEquals(LEASE, loaded.expiryNs("lock 98".getBytes(UTF_8)));
     }
 
     /** What a snapshot has frozen is kept for it when a session ends meanwhile. */

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** When the session of a relay's program ends. One that expires has outlasted every promise of a lock. */
+/** When the session of a relay's program ends. It expires, so that the program keeps its locks. */
 @Tag("long")
 @Timeout(120)
 class RelaySessionTest extends RelayFixture
@@ -62,10 +62,10 @@ class RelaySessionTest extends RelayFixture
     }
 
     @Test
-    void shouldCloseTheSessionOfASilentProgramAndKeepItsReplies()
+    void shouldAbandonTheSessionOfASilentProgramAndKeepItsReplies()
     {
         final RelayProgram program = attachAndSend();
-        assertEquals(SessionEnd.CLOSED_BY_CLIENT, awaitEnd());
+        assertEquals(SessionEnd.EXPIRED, awaitEnd());
         program.expect("CLUSTER_LOST 0");
         assertTrue(program.text.contains("no Confirm"), program.text);
         attach(0, "1 APPLIED", "resumed 1");

@@ -38,7 +38,7 @@ class ReplicaPushTest extends PushHarness
         final Pushes pushes = replica.pushes();
         assertEquals("1hello 2a 3b", readAll(PushReader.ofSession(pushes, session, 1)));
         assertEquals("1a 2b", readAll(PushReader.ofTopic(pushes, TOPIC, 1)));
-        replica.gate().close(ALICE);
+        replica.gate().close(ALICE, false);
         settle();
         assertEquals(List.of(1L, 2L, 3L, Services.NO_SESSION), echo.numbers);
         assertEquals("", readAll(PushReader.ofSession(pushes, session, 1)));

@@ -510,7 +510,7 @@ class SessionGateTest
         assertTrue(replica.gate().open(BOB) > 0);
         assertEquals(Refusal.SESSION_LIMIT.code, replica.gate().open(1003), "counting the one that is in flight");
         cycle();
-        replica.gate().close(BOB);
+        replica.gate().close(BOB, false);
         cycle();
         assertTrue(replica.gate().open(1003) > 0);
     }
@@ -534,12 +534,12 @@ class SessionGateTest
     void shouldEndASessionWhenItsClientClosesIt()
     {
         final long session = open(ALICE);
-        replica.gate().close(ALICE);
+        replica.gate().close(ALICE, false);
         propose(session, 1);
         cycle();
         assertEquals(List.of("machine: closed", "closed 1001", "unknown session 1"), told);
         assertEquals(Refusal.NO_SESSION.code, propose(session, 1));
-        assertEquals(SessionGate.DONE, replica.gate().close(ALICE));
+        assertEquals(SessionGate.DONE, replica.gate().close(ALICE, false));
         assertEquals(0, counter.count);
     }
 

@@ -52,7 +52,7 @@ public final class ClientRequest
         /** A session. */
         OPEN_SESSION,
 
-        /** The end of the connection and of the session. */
+        /** The end of the connection and of the session: {@link #isAbandoned}. */
         CLOSE,
 
         /** Only shows that the client is alive. */
@@ -106,6 +106,8 @@ public final class ClientRequest
     public int streamId;
     /** Number of members in the client's settings; 0 if it has only guessed their addresses. */
     public int endpointCount;
+    /** Whether the client ends its session although its program has not asked for that. */
+    public boolean isAbandoned;
 
     ClientRequest commands(final PayloadRun newRun)
     {

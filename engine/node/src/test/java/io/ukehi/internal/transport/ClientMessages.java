@@ -199,7 +199,8 @@ final class ClientMessages
     int close(final long clientId)
     {
         final CloseEncoder close = new CloseEncoder();
-        close.wrapAndApplyHeader(buffer, 0, header).groupId(groupId).clusterId(clusterId).clientId(clientId);
+        close.wrapAndApplyHeader(buffer, 0, header).groupId(groupId).clusterId(clusterId).clientId(clientId)
+            .isAbandoned((short)0);
         return seal(close.limit());
     }
 

@@ -30,10 +30,7 @@ final class CheckedStore extends WrappedMachine implements Services
     /** A query at which the state machine throws. */
     static final byte[] FAULTY_QUERY = "faulty query".getBytes(UTF_8);
 
-    /**
-     * The state machine versions of simulated programs are not those of the store, which has transactions from version
-     * 1 on.
-     */
+    /** The state machine versions of simulated programs are not those of the store. */
     private record Header(
         long index, long term, long fencingToken, long clusterTimeNs, long sessionId, long correlationId,
         int rulesVersion) implements CommandHeader
@@ -66,6 +63,7 @@ final class CheckedStore extends WrappedMachine implements Services
 
     /** Members send their capacities. The default depends on the JVM's heap, and a seed's trace must not. */
     private static final long CAPACITY = 1L << 30;
+    private static final int VERSION_BEFORE_WHOLE_LEASES = 2;
 
     private final SimWorld world;
     private final ExpandableArrayBuffer command = new ExpandableArrayBuffer();
@@ -86,6 +84,23 @@ final class CheckedStore extends WrappedMachine implements Services
     {
         services = newServices;
         machine.onStart(this);
+        machine.onRulesVersion(version());
+    }
+
+    @Override
+    public void onRulesVersion(final int ofProgram)
+    {
+    }
+
+    /** Whether locks outlive their sessions. In some clusters an operator holds the version before that. */
+    static boolean hasWholeLeases(final SimWorld world)
+    {
+        return 0 != world.seed() % 3;
+    }
+
+    private int version()
+    {
+        return hasWholeLeases(world) ? machine.rulesVersion() : VERSION_BEFORE_WHOLE_LEASES;
     }
 
     @Override
@@ -98,7 +113,7 @@ final class CheckedStore extends WrappedMachine implements Services
         final boolean isWatched = services.lastPublished(Watches.TOPIC) > 0;
         published.clear();
         machine.onCommand(new Header(index, header.term(), header.fencingToken(), header.clusterTimeNs(),
-            header.sessionId(), header.correlationId(), 1), buffer, offset, length, reply);
+            header.sessionId(), header.correlationId(), version()), buffer, offset, length, reply);
         if (null != transaction)
         {
             final List<String> changes = transaction.applyTo(state, header.clusterTimeNs());
@@ -145,20 +160,21 @@ final class CheckedStore extends WrappedMachine implements Services
             "keys expire in their turn, not early, and with a message", 0, index);
     }
 
-    /** When each watched key expires; 0 for one that does not. */
+    /** When the lock and each watched key expire; 0 for one that does not. */
     private Map<String, Long> state()
     {
         final Map<String, Long> state = new HashMap<>();
-        for (int i = 0; i < WatchedTransaction.KEYS; i++)
+        for (int i = 0; i <= WatchedTransaction.KEYS; i++)
         {
-            final UnsafeBuffer key = new UnsafeBuffer((WatchedTransaction.PREFIX + i).getBytes(UTF_8));
+            final String name = i < WatchedTransaction.KEYS ? WatchedTransaction.PREFIX + i : LockHolder.NAME;
+            final UnsafeBuffer key = new UnsafeBuffer(name.getBytes(UTF_8));
             final int length = Watches.encodeExpiry(command, key);
             machine.onQuery(index, command, 0, length, answer);
             decoder.wrap(answer.buffer(0), 0, answer.length());
             if (KvStatus.OK == decoder.status())
             {
                 final long expiryNs = decoder.buffer().getLong(decoder.valueOffset(), LITTLE_ENDIAN);
-                state.put(WatchedTransaction.PREFIX + i, expiryNs);
+                state.put(name, expiryNs);
             }
         }
         return state;

@@ -6,8 +6,6 @@ import io.ukehi.kv.LeaderLease;
 import io.ukehi.sim.FaultKind;
 import io.ukehi.sim.environment.SimClock;
 import java.util.List;
-import java.util.logging.Level;
-import java.util.logging.Logger;
 
 /**
  * The part of a {@link Program} that competes for a lock. With a {@link LeaderLease}, it begins work that it cannot
@@ -16,15 +14,7 @@ import java.util.logging.Logger;
  */
 final class LockHolder
 {
-    private static final String NAME = "lock";
-
-    /** The store warns of each long lease. The reference keeps the level from being collected. */
-    private static final Logger STORE_LOGGER = Logger.getLogger(KvClient.class.getPackageName());
-
-    static
-    {
-        STORE_LOGGER.setLevel(Level.SEVERE);
-    }
+    static final String NAME = "lock";
 
     private final Program program;
     private final SimWorld world;
@@ -45,7 +35,9 @@ final class LockHolder
         this.program = program;
         this.world = program.world;
         this.all = all;
-        leaseNs = program.random.between(200 * SimClock.MS, 3 * world.settings().sessionLimits.timeoutNs());
+        final long timeoutNs = world.settings().sessionLimits.timeoutNs();
+        final long wantedNs = program.random.between(200 * SimClock.MS, 3 * timeoutNs);
+        leaseNs = CheckedStore.hasWholeLeases(world) ? wantedNs : Math.min(wantedNs, timeoutNs);
         hasLease = program.random.nextInt(3) > 0;
     }
 

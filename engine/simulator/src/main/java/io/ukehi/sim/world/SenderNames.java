@@ -132,7 +132,7 @@ final class SenderNames
         bySession.put(sessionId, name);
     }
 
-    /** A member's state machine learns of the end of a session, and frees its locks. */
+    /** A member's state machine learns of the end of a session. */
     void onSessionClosed(final long sessionId)
     {
         final Name name = bySession.get(sessionId);

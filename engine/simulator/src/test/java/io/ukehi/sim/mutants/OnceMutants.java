@@ -93,7 +93,7 @@ final class OnceMutants
                 "inCallbacks = from;", ""),
             new Mutant("a name's late reply is dropped and confirmed", 113, "internal/client/session/UnhandledReplies",
                 "unknown = Math.min(unknown, sequence);", ""),
-            new Mutant("a name's session keeps its locks when it expires", 85, SESSION_APPLIER,
+            new Mutant("a name's session expires without a word to the state machine", 85, SESSION_APPLIER,
                 "        if (!session.isClosed)\n",
                 "if (!session.isClosed && (null == session.sender || SessionEnd.EXPIRED != reason))"),
             new Mutant("a name without a session does not count against the budget", 86, SENDERS,

@@ -86,7 +86,7 @@ class LockCommandTest
 
     /** The waiting program's clock stands still, so that its next attempt does not become due by itself. */
     @Test
-    void shouldTellOnlyWhatASessionLastsAndGiveAFreeLockToAWaitingClient()
+    void shouldGiveAFreeLockToAWaitingClient()
     {
         final ClientContext first = new ClientContext().embeddedDriver(true).endpoints(endpoints);
         try (UkehiClient holder = UkehiClient.connect(first);
@@ -94,9 +94,6 @@ class LockCommandTest
         {
             final KvClient store = new KvClient(holder);
             final KvLock held = store.acquire("venue", HOUR_NS);
-            final KvLock later = store.acquire("other", holder.sessionTimeoutNs());
-            assertTrue(held.leaseEndTimeNs() <= later.leaseEndTimeNs());
-
             final LeaderLease lease = new LeaderLease(new KvClient(waiter), "venue", HOUR_NS);
             lease.doWork(0);
             lease.doWork(TimeUnit.MILLISECONDS.toNanos(100));

@@ -4,6 +4,8 @@ import io.ukehi.LocalMembers;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.kv.KvClient;
+import io.ukehi.kv.KvCodec;
+import io.ukehi.kv.KvTransaction;
 import io.ukehi.node.UkehiNode;
 import org.json.JSONObject;
 import org.junit.jupiter.api.AfterEach;
@@ -21,6 +23,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
@@ -94,6 +99,35 @@ class OutputTest
             without.add(command.getCommandName());
         }
         command.getSubcommands().values().forEach(subcommand -> collect(subcommand, without));
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(strings = {"export", "scan --format json"})
+    void shouldMoveAKeyWithItsRemainingTime(final String command)
+    {
+        try (UkehiClient client = UkehiClient.connect(new ClientContext().embeddedDriver(true).endpoints(endpoint)))
+        {
+            final KvClient store = new KvClient(client);
+            final byte[] voucher = "voucher".getBytes(UTF_8);
+            store.put("lasting", "1");
+            store.put("longest", "2", KvTransaction.MAX_TTL_NS);
+            store.put("voucher", "50", TimeUnit.DAYS.toNanos(30));
+            store.acquire("lock", KvCodec.MAX_LEASE_NS);
+            final long expiryNs = store.expiryNs(voucher);
+
+            assertEquals(0, run(new byte[0], (command + " -e " + endpoint).split(" ")));
+            String said = complaint;
+            List.of("lasting", "longest", "voucher").forEach(store::delete);
+            assertEquals(0, run(printed, "import", "-e", endpoint), complaint);
+            said += complaint;
+
+            assertEquals("50", store.get("voucher"));
+            assertEquals(expiryNs, store.expiryNs(voucher), (double)TimeUnit.HOURS.toNanos(1));
+            assertEquals("2", store.get("longest"));
+            assertEquals(0, store.expiryNs("lasting".getBytes(UTF_8)));
+            assertTrue(said.contains("has left out 1 lock"), said);
+        }
     }
 
     @Tag("long")

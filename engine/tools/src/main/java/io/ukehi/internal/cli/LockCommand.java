@@ -52,8 +52,7 @@ final class LockCommand implements Callable<Integer>
         names = "--lease",
         paramLabel = "SECONDS",
         converter = SecondsConverter.class,
-        description = "Time until the lock is free if this process dies; at most ukehi.session.timeout counts. " +
-            "Default: ${DEFAULT-VALUE}.",
+        description = "Time until the lock is free if this process dies. Default: ${DEFAULT-VALUE}.",
         defaultValue = "10")
     private int leaseSeconds;
 
@@ -100,7 +99,7 @@ final class LockCommand implements Callable<Integer>
             MarkedProcesses processes = new MarkedProcesses(builder))
         {
             // A renewal may wait for longer than the lease lasts, so another thread ends the command.
-            final long graceNs = graceNs(closing);
+            final long graceNs = graceNs();
             final FutureTask<Boolean> watch = new FutureTask<>(() -> watch(processes, stop, lease, graceNs));
             final Thread watcher = new Thread(watch, "ukehi-lock");
             watcher.start();
@@ -153,9 +152,9 @@ final class LockCommand implements Callable<Integer>
         return isHeld;
     }
 
-    private long graceNs(final UkehiClient client)
+    private long graceNs()
     {
-        final long leaseNs = Math.min(TimeUnit.SECONDS.toNanos(leaseSeconds), client.sessionTimeoutNs());
+        final long leaseNs = TimeUnit.SECONDS.toNanos(leaseSeconds);
         return Math.min(leaseNs / GRACE_PART, TimeUnit.MILLISECONDS.toNanos(GRACE_MS));
     }
 
@@ -165,19 +164,19 @@ final class LockCommand implements Callable<Integer>
         final long deadlineNs = System.nanoTime() + cluster.timeoutNs();
         final LeaderLease lease = leases.get();
         UkehiClientException problem = hold(client, lease);
-        while (!lasts(client, lease) && System.nanoTime() - deadlineNs < 0)
+        while (!lasts(lease) && System.nanoTime() - deadlineNs < 0)
         {
             Thread.sleep(POLL_MS);
             problem = hold(client, lease);
         }
-        if (lasts(client, lease))
+        if (lasts(lease))
         {
             return lease;
         }
         // A new lease asks at once, so the message does not rest on an old answer.
         final LeaderLease last = leases.get();
         problem = null == problem ? hold(client, last) : problem;
-        if (lasts(client, last))
+        if (lasts(last))
         {
             return last;
         }
@@ -185,9 +184,9 @@ final class LockCommand implements Callable<Integer>
             "the lock \"" + name + "\" was not acquired in time: " + problem.getMessage());
     }
 
-    private boolean lasts(final UkehiClient client, final LeaderLease lease)
+    private boolean lasts(final LeaderLease lease)
     {
-        return lease.isHeld(System.nanoTime() + 2 * graceNs(client));
+        return lease.isHeld(System.nanoTime() + 2 * graceNs());
     }
 
     /** Returns null if the cluster has answered, or was not asked. */

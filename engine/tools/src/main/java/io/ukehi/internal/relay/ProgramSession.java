@@ -8,9 +8,9 @@ import java.util.concurrent.TimeUnit;
  * Ties the client's session to one attachment: the program is detached when the session has ended, and when it has been
  * silent for as long as the cluster would bear a Java client's silence.
  * <p>
- * A Java client's program knows of a close before the cluster does. A program in another process does not, and trusts a
- * lock for up to a session timeout after its command. So the client closes the session only if the program has sent no
- * command, or has been silent for that long. Otherwise the session is left to expire.
+ * A Java client's program knows of a close before the cluster does. A program in another process does not, and trusts
+ * its session for a session timeout after its command. So the client closes the session only if the program has sent no
+ * command, and abandons it if the program has been silent for that long. Otherwise the session is left to expire.
  */
 final class ProgramSession
 {
@@ -88,7 +88,7 @@ final class ProgramSession
         if (!program.isDetached())
         {
             program.detach(DetachReason.CLUSTER_LOST, 0,
-                "the session has ended with its locks, because " + cause + ": attach again");
+                "the session has ended, because " + cause + ": attach again");
         }
     }
 }

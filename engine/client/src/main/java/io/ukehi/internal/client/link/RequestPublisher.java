@@ -222,10 +222,10 @@ public final class RequestPublisher
     }
 
     /** Gives up a long message that is on its way, and sends a Close. Returns the result of {@link Member#offer}. */
-    public long close(final Member to)
+    public long close(final Member to, final boolean isAbandoned)
     {
         to.stopSending();
-        return send(to, close.wrapAndApplyHeader(buffer, 0, header).limit());
+        return send(to, close.wrapAndApplyHeader(buffer, 0, header).isAbandoned((short)(isAbandoned ? 1 : 0)).limit());
     }
 
     private long send(final Member to, final int length)

@@ -10,7 +10,6 @@ import io.ukehi.kv.KvEntry;
 import io.ukehi.kv.KvException;
 import io.ukehi.kv.KvTransaction;
 import io.ukehi.kv.KvTransactionResult;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -86,13 +85,12 @@ public final class DeleteCommand extends ClusterCommand
             try (UkehiClient client = UkehiClient.openForQueries(context))
             {
                 final KvClient store = new KvClient(client);
-                final StoreScan.Pages pages = new StoreScan.Pages(store, prefix, StoreScan.PAGE, true);
-                for (ArrayDeque<KvEntry> page = pages.page(); !page.isEmpty(); page = pages.page())
+                final StoreScan.Pages pages = new StoreScan.Pages(store, prefix, StoreScan.PAGE);
+                for (List<KvEntry> page = pages.take(); !page.isEmpty(); page = pages.take())
                 {
                     final List<KvEntry> values =
                         page.stream().filter(entry -> !entry.isLock() && entry.version() <= index).toList();
                     lockCount += page.stream().filter(KvEntry::isLock).count();
-                    page.clear();
                     remove(store, values);
                 }
             }

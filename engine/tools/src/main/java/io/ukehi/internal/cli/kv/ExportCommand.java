@@ -3,6 +3,7 @@ package io.ukehi.internal.cli.kv;
 import io.ukehi.internal.cli.common.Terminal;
 import io.ukehi.internal.cli.common.Arguments;
 import io.ukehi.internal.cli.common.ClusterOptions;
+import io.ukehi.internal.cli.common.Output;
 import io.ukehi.kv.KvEntry;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -13,8 +14,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "export",
     description = "Prints all keys and values for \"ukehi import\", a JSON object a line: \"key\" and \"value\", or " +
-        "\"keyBase64\" and \"valueBase64\" for bytes that are not UTF-8. Leaves out locks, which belong to their " +
-        "holders, and keys that expire. Writes may come between two lines; a backup has the state at one moment.")
+        "\"keyBase64\" and \"valueBase64\" for bytes that are not UTF-8. A key that expires has its remaining " +
+        "time in \"ttlMs\". Leaves out locks, which belong to their holders, and counts them on standard error. " +
+        "Writes may come between two lines; a backup has the state at one moment.")
 public final class ExportCommand implements Callable<Integer>
 {
     @Mixin
@@ -26,15 +28,26 @@ public final class ExportCommand implements Callable<Integer>
     @Override
     public Integer call()
     {
-        try (StoreScan scan = new StoreScan(cluster.contextsOfKeys(), Arguments.bytes(prefix), false))
+        long lockCount = 0;
+        try (StoreScan scan = new StoreScan(cluster.contextsOfKeys(), Arguments.bytes(prefix), cluster.timeout()))
         {
             for (KvEntry entry = scan.next(); null != entry && !System.out.checkError(); entry = scan.next())
             {
-                if (!entry.isLock())
+                if (entry.isLock())
                 {
-                    Terminal.print(ScanFormat.JSON.line(entry.key(), entry.value()));
+                    lockCount++;
+                }
+                else
+                {
+                    Terminal.print(ScanFormat.JSON.line(
+                        Output.object("key", entry.key(), "value", entry.value(), "ttlMs", scan.ttlMs())));
                 }
             }
+        }
+        if (lockCount > 0)
+        {
+            System.err.println("ukehi: the export has left out " + lockCount + (1 == lockCount ? " lock" : " locks") +
+                ", because a lock belongs to its holder in this cluster");
         }
         return 0;
     }

@@ -81,6 +81,9 @@ public final class GetCommand extends ClusterCommand
                 LockSupport.parkNanos(ASK_AGAIN_NS);
                 value = store.get(keyBytes);
             }
+            final long expiryNs = isTtl && null != value ? store.expiryNs(keyBytes) : 0;
+            // A key that has just expired has no time either.
+            value = isTtl && 0 == expiryNs ? store.get(keyBytes) : value;
             if (null == value)
             {
                 if (0 == client.readIndex())
@@ -94,7 +97,7 @@ public final class GetCommand extends ClusterCommand
             }
             if (isTtl)
             {
-                printTtl(client, store.expiryNs(keyBytes));
+                printTtl(client, expiryNs);
                 return 0;
             }
             if (output.isJson())
@@ -122,11 +125,9 @@ public final class GetCommand extends ClusterCommand
             "key", key, "ttlMs", 0 == expiryNs ? null : leftMs);
     }
 
-    /** Keys expire by the leader's cluster time. This machine's clock may be wrong. */
     private long nowNs(final UkehiClient client)
     {
-        final int leaderId = client.status(client.readMemberId(), cluster.timeout()).leaderId();
-        final long clusterTimeNs = leaderId > 0 ? client.status(leaderId, cluster.timeout()).clusterTimeNs() : 0;
+        final long clusterTimeNs = ClusterTime.nowNs(client, cluster.timeout());
         if (0 != clusterTimeNs)
         {
             return clusterTimeNs;

@@ -28,7 +28,8 @@ public final class ScanCommand extends ClusterCommand
         names = "--format",
         paramLabel = "FORMAT",
         description = "plain: as they are; escaped: tabs, line breaks and backslashes in them as \\t, \\n, \\r and " +
-            "\\\\, other bytes as \\xHH; json: an object a line, with the version. Default: plain.",
+            "\\\\, other bytes as \\xHH; json: an object a line, with the version and any \"ttlMs\". " +
+            "Default: plain.",
         defaultValue = "PLAIN")
     private ScanFormat format;
 
@@ -42,12 +43,12 @@ public final class ScanCommand extends ClusterCommand
         format = output.isJson() ? ScanFormat.JSON : format;
         boolean hasOthers = false;
         KvEntry entry;
-        try (StoreScan scan = new StoreScan(cluster.contexts(), Arguments.bytes(prefix), true))
+        try (StoreScan scan = new StoreScan(cluster.contexts(), Arguments.bytes(prefix), cluster.timeout()))
         {
             long left = 0 == limit ? Long.MAX_VALUE : limit;
             for (entry = scan.next(); null != entry && left-- > 0 && !System.out.checkError(); entry = scan.next())
             {
-                Terminal.print(format.line(entry));
+                Terminal.print(format.line(entry, scan::ttlMs));
                 hasOthers |= !ScanFormat.isPlain(entry);
             }
         }

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -31,12 +32,12 @@ enum ScanFormat
 
     private static final int DELETE = 0x7F;
 
-    /** Everything that is printed of an entry, with the line's end. */
-    byte[] line(final KvEntry entry)
+    /** Everything that is printed of an entry, with the line's end. Only JSON asks for the key's remaining time. */
+    byte[] line(final KvEntry entry, final Supplier<Long> ttlMs)
     {
         return JSON == this ?
             line(Output.object("key", entry.key(), "value", entry.value(), "version", entry.version(),
-            "lock", entry.isLock() ? true : null)) : line(entry.key(), entry.value());
+            "ttlMs", ttlMs.get(), "lock", entry.isLock() ? true : null)) : line(entry.key(), entry.value());
     }
 
     byte[] line(final byte[] key, final byte[] value)
