@@ -33,6 +33,8 @@
         <type name="NodeId" primitiveType="int32" description="Member id, 1 or greater; -1 if unknown"/>
         <type name="GroupId" primitiveType="int32" description="Raft group within the cluster"/>
         <type name="ClusterId" primitiveType="int64" description="Cluster id from the settings (ukehi.cluster.id)"/>
+        <type name="History" primitiveType="int64" description="Names the entries of a log, as in a reader's position: the cluster's identity, XOR the id of the log's newest branch if it has one. 0 if it is not known"/>
+        <type name="Parent" primitiveType="int64" description="Identity of the cluster from which a restore or a recovery of the quorum has made this node's data directory; otherwise 0"/>
         <type name="Identity" primitiveType="int64" presence="optional" nullValue="0" description="Identity of the cluster, chosen at random when the cluster begins, and never 0. The field is 0 if no cluster has begun on this node"/>
         <type name="ClientId" primitiveType="int64" description="Chosen at random by the client for each session. It identifies the client at every node. Without security, anybody who knows it can act as that client"/>
         <type name="EndpointCount" primitiveType="int32" presence="optional" nullValue="0" description="Number of members whose addresses the client has; 0 if it has only guessed their addresses"/>
@@ -190,6 +192,8 @@
         <field name="groupCount" id="12" type="GroupCount"/>
         <field name="foreignMembers" id="13" type="int32" description="Number of this node's members that it has heard with the identity of another cluster, as happens after another site has taken over"/>
         <field name="keysAndNames" id="15" type="Availability" description="Whether the cluster takes request keys and named senders. Only the leader's answer counts"/>
+        <field name="history" id="16" type="History"/>
+        <field name="parent" id="17" type="Parent"/>
     </sbe:message>
 
     <sbe:message name="Command" id="3" description="One or more commands for the state machine. Each is a CommandRecord followed by the command's bytes; together they fill the message after the block">
@@ -224,7 +228,7 @@
         <field name="code" id="5" type="ReplyCode"/>
     </sbe:message>
 
-    <sbe:message name="Redirect" id="5" description="Sent to all connected clients when the term, the leader or the cluster's identity changes">
+    <sbe:message name="Redirect" id="5" description="Sent to all connected clients when the term, the leader, the cluster's identity or its history changes">
         <field name="checksum" id="1" type="Checksum"/>
         <field name="groupId" id="2" type="GroupId"/>
         <field name="clusterId" id="3" type="ClusterId"/>
@@ -232,6 +236,8 @@
         <field name="term" id="5" type="int64"/>
         <field name="leaderId" id="6" type="NodeId"/>
         <field name="identity" id="7" type="Identity"/>
+        <field name="history" id="8" type="History"/>
+        <field name="parent" id="9" type="Parent"/>
     </sbe:message>
 
     <sbe:message name="KeepAlive" id="6" description="A client shows that it is alive; the node answers with the same message">
@@ -362,6 +368,7 @@
         <field name="cutOffId" id="42" type="int32" description="A voter that the leader has not heard for long; 0 if there is none"/>
         <field name="replaced" id="43" type="uint8" description="1 if the cluster knows the member with another log, so that it must be removed and added again; otherwise 0"/>
         <field name="awaitingVoters" id="44" type="uint8" description="1 if the member has started, and does not count until the other voters have confirmed its data; otherwise 0"/>
+        <field name="parent" id="45" type="Parent"/>
     </sbe:message>
 
     <sbe:message name="Query" id="20" description="A query to the state machine, answered without a log entry; its bytes follow the block">
@@ -404,6 +411,8 @@
         <field name="position" id="6" type="int64" description="Where the subscription starts; the meaning depends on the source. With -1, the message only grants credit"/>
         <field name="credit" id="7" type="int64" description="Total number of bytes that the node may send in all StreamData of this subscription, not counting their blocks; -1 ends the subscription. A lower number than before is ignored"/>
         <field name="source" id="8" type="SourceKind"/>
+        <field name="history" id="9" type="History" description="The history in which the client has got to its position. The node ends the subscription with POSITION_GONE and the position -1 if its log has left that history at or before seenIndex"/>
+        <field name="seenIndex" id="10" type="int64" description="The last log entry of which the client may have got something; -1 if it does not know"/>
     </sbe:message>
 
     <sbe:message name="StreamData" id="51" description="Data from the source of a subscription. Its bytes follow the block, at most 16 KiB">
@@ -416,6 +425,7 @@
         <field name="position" id="7" type="int64" description="Position at which the next StreamData continues. A new subscription can resume there"/>
         <field name="remaining" id="8" type="int32" description="If a piece of data is too long for one message: the number of its bytes that follow in the next messages. 0 if the piece is complete"/>
         <field name="code" id="9" type="StreamCode"/>
+        <field name="history" id="10" type="History" description="The history of this data, and of the position"/>
     </sbe:message>
 
     <sbe:message name="LogRecord" id="42" description="One command within a StreamData of the source LOG; never sent by itself. The user's bytes follow, and zeros up to a multiple of 8 bytes">

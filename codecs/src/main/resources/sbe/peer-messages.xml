@@ -296,6 +296,7 @@
         <field name="lowestRulesVersion" id="38" type="int32" description="Lowest state machine version that the sender runs, from 0 to rulesVersion"/>
         <field name="isOccupied" id="39" type="Flag" description="YES: the sender writes a long snapshot or catches up, so the others should write none"/>
         <field name="snapshotRoom" id="40" type="int64" description="If the sender's disk has no room for entries, and no snapshot of its own can free it: the longest snapshot that it wants from the leader, in bytes. Otherwise 0"/>
+        <field name="isCopy" id="102" type="Flag" description="YES: the sender's data directory is known to be a copy, and the sender has not learned the cluster's term yet"/>
     </sbe:message>
 
     <sbe:message name="CheckReport" id="16" description="A member tells the others about its state. The 176 bytes of its digests at the last check follow the block, and then the failure at which it waits, if any. Both have the layout of their log entries">

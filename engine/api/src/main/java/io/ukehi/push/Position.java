@@ -7,10 +7,11 @@ import java.util.HexFormat;
  * {@link #toString()} together with the results that you have derived from the data, and give it back to the same kind
  * of reader.
  * <p>
- * A cluster that was restored from a backup uses indexes and numbers a second time, for other commands. So a position
- * names its history, and a reader is told if the cluster has another one.
+ * A cluster that has gone on from a backup or from copies of its data directories uses indexes and numbers a second
+ * time, for other commands. So a position names its history, and a reader is told if the cluster has another one.
  *
- * @param history the identity of the cluster; 0 if it is not known, which matches every cluster.
+ * @param history names the cluster, and the commands by which it has come to the index; 0 if that is not known, which
+ *                matches every history. Take it only from another position.
  * @param index   the index of the first log entry from which the reader still has something to receive; 0 if it is not
  *                known. If the number is 0 too, the position means "from now on".
  * @param number  the number of a topic's next message; 0 if the index alone determines the position. For a log

@@ -11,8 +11,8 @@ import org.agrona.DirectBuffer;
 public interface PushListener
 {
     /**
-     * Receives a message. If this method throws, the client's call throws the same exception when it ends, and the
-     * message counts as received.
+     * Receives a message. If this method throws, the client's call throws the same exception when it ends. A
+     * topic's message is then delivered again within about a second, and a session's message counts as received.
      *
      * @param number the number of the message in its session or topic: 1, 2, 3, and so on.
      * @param index  the index of the log entry that made the state machine send it.
@@ -24,7 +24,8 @@ public interface PushListener
 
     /**
      * Called when the cluster no longer has some messages, because this client was too slow or away for too long. The
-     * later messages are still delivered. Throws a {@link MessagesMissedException} if not overridden.
+     * later messages follow. If this method throws, a topic's subscription stays before the gap, and calls it again.
+     * Throws a {@link MessagesMissedException} if not overridden.
      *
      * @param fromNumber the number of the first missing message; 0 if the subscription began at a log index and that
      *                   number is no longer known.
@@ -36,7 +37,7 @@ public interface PushListener
     }
 
     /**
-     * Called when the position is not in the cluster's history, because the cluster was restored from a backup or is a
+     * Called when the position is not in the cluster's history, because the cluster has gone on from older data or is a
      * different cluster. This is the last call, and the subscription is closed. Discard what you have received, and
      * subscribe again. Throws an {@link OtherHistoryException} if not overridden.
      */

@@ -1,8 +1,8 @@
 package io.ukehi.client;
 
 /**
- * Thrown if the client's endpoints lead to different clusters. The message names the clusters and their endpoints. The
- * call that throws this has applied nothing.
+ * Thrown if the client's endpoints lead to different clusters, or to another one than before. The message names the
+ * clusters. The call that throws this has applied nothing.
  * <p>
  * A client recognizes its cluster by the cluster's identity, and ignores another cluster that answers at the address of
  * a removed member. But it sends nothing while its endpoints or the current members lead to different clusters. So take
@@ -17,10 +17,10 @@ package io.ukehi.client;
  * the client has got one, it cannot recognize another cluster. It then believes an endpoint rather than a reported
  * address.
  * <p>
- * The client switches to a new identity when most of its endpoints and members have answered with it, and none last
- * answered with the old one. It cannot tell a restored cluster from an unrelated one at the same addresses. If an old
- * address stays silent, restart the client. With {@link ClientContext#clusterIdentity(String)} the client never
- * switches, and neither does a node's own client.
+ * The client switches to a new identity only if that cluster was restored from its own, or from the same cluster as its
+ * own. Most of its endpoints and members must have answered with it, and none last with the old one. If an old address
+ * stays silent, restart the client. With {@link ClientContext#clusterIdentity(String)} the client never switches, and
+ * neither does a node's own client.
  */
 public final class TwoClustersException extends UkehiClientException
 {

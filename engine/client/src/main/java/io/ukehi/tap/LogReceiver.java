@@ -4,14 +4,14 @@ import io.ukehi.client.UkehiClientException;
 import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.internal.client.reads.StreamReceiver;
+import io.ukehi.internal.protocol.Histories;
 import io.ukehi.push.Position;
 import io.ukehi.statemachine.SnapshotLoader;
+import java.nio.ByteOrder;
+import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.LangUtil;
 import org.agrona.concurrent.NanoClock;
-
-import java.nio.ByteOrder;
-import java.util.concurrent.TimeUnit;
 
 /**
  * A {@link LogSubscriber} without its network: knows the position, subscribes to the log or a snapshot at the connected
@@ -52,9 +52,10 @@ final class LogReceiver
     private final StreamReceiver snapshot;
     /** Null while no member is connected. */
     private Link link;
-    /** The identity of the connected member's cluster. */
-    private long identity;
-    private long history;
+    /** The history that the connected member has announced. */
+    private long memberHistory;
+    /** The history that the first member has announced. The position has it until it has one of its own. */
+    private long firstHistory;
     private long nextIndex;
     /** Whether the listener has given up its state for a snapshot. Then commands are of no use until it has one. */
     private boolean isSnapshotDue;
@@ -72,13 +73,13 @@ final class LogReceiver
     LogReceiver(final Position from, final int windowLength, final long intervalNs, final NanoClock clock)
     {
         this.clock = clock;
-        history = from.history();
         nextIndex = from.index();
         isSnapshotDue = from.number() >= NEEDS_SNAPSHOT;
         silenceNs = MAX_UNANSWERED * intervalNs;
         log = new StreamReceiver(SourceKind.LOG, 1, windowLength, intervalNs, new LogHandler());
         snapshot = new StreamReceiver(
             SourceKind.SNAPSHOT, SNAPSHOT_IDS, windowLength, intervalNs, new SnapshotHandler());
+        log.history(from.history());
     }
 
     void listener(final LogListener to)
@@ -105,7 +106,7 @@ final class LogReceiver
 
     long history()
     {
-        return history;
+        return 0 == log.history() ? firstHistory : log.history();
     }
 
     long nextIndex()
@@ -116,21 +117,23 @@ final class LogReceiver
     Position position()
     {
         return indexAfterCall > 0 ?
-            new Position(history, indexAfterCall, HAS_STATE) :
-            new Position(history, nextIndex, isSnapshotDue ? NEEDS_SNAPSHOT : HAS_STATE);
+            new Position(history(), indexAfterCall, HAS_STATE) :
+            new Position(history(), nextIndex, isSnapshotDue ? NEEDS_SNAPSHOT : HAS_STATE);
     }
 
-    /** A member is connected, or has learned the identity of its cluster. That is 0 only if the history is 0 too. */
-    void onConnected(final Link to, final long ofCluster)
+    /** A member is connected, or has announced another history. That is 0 while it is not sure of it. */
+    void onConnected(final Link to, final long ofMember)
     {
         link = to;
-        identity = ofCluster;
-        history = 0 == history ? identity : history;
+        memberHistory = ofMember;
+        firstHistory = 0 == firstHistory ? ofMember : firstHistory;
     }
 
     void onDisconnected()
     {
         link = null;
+        // The next member may belong to another cluster.
+        log.history(history());
         log.forget();
         snapshot.forget();
         loader = null;
@@ -148,11 +151,6 @@ final class LogReceiver
         if (null == link || isClosed || null != failure)
         {
             return 0;
-        }
-        if (identity != history)
-        {
-            tellOtherHistory();
-            return 1;
         }
         if (!log.isOpen() && !snapshot.isOpen())
         {
@@ -178,7 +176,8 @@ final class LogReceiver
         try
         {
             listener.onOtherHistory(position());
-            history = identity;
+            log.history(0);
+            firstHistory = memberHistory;
             nextIndex = 1;
             firstIndex = 0;
             isSnapshotDue = false;
@@ -238,6 +237,12 @@ final class LogReceiver
             }
             firstIndex = 0;
             link.onProgress();
+        }
+
+        @Override
+        public long seenIndex()
+        {
+            return Histories.seenIndex(nextIndex, 0);
         }
 
         @Override
@@ -338,6 +343,7 @@ final class LogReceiver
             {
                 if (begin(position))
                 {
+                    log.history(snapshot.history());
                     indexAfterCall = position + 1;
                     loader.onEnd();
                     indexAfterCall = 0;

@@ -13,12 +13,12 @@ import io.ukehi.internal.client.link.ClusterIdentities;
 import io.ukehi.internal.client.link.Member;
 import io.ukehi.internal.client.link.Members;
 import io.ukehi.internal.client.link.ResponseHandler;
-import org.agrona.DirectBuffer;
-import org.agrona.concurrent.NanoClock;
-
+import io.ukehi.internal.protocol.Histories;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.concurrent.TimeUnit;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.NanoClock;
 
 /**
  * A subscriber's connection to one member of its list. If that member is silent, refuses, or cannot be reached, the
@@ -170,9 +170,15 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link
 
     @Override
     public boolean send(
-        final long id, final SourceKind source, final long position, final long credit, final DirectBuffer bytes)
+        final long id,
+        final SourceKind source,
+        final long history,
+        final long seenIndex,
+        final long position,
+        final long credit,
+        final DirectBuffer bytes)
     {
-        return transport.requests().subscribe(member, id, source, position, credit, bytes);
+        return transport.requests().subscribe(member, id, source, history, seenIndex, position, credit, bytes);
     }
 
     @Override
@@ -198,7 +204,7 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link
         member.isOpen = true;
         member.image = image;
         onLeader(reply.leaderId(), nowNs);
-        owner.onConnected(this, reply.identity());
+        owner.onConnected(this, reply.history());
     }
 
     @Override
@@ -223,7 +229,7 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link
 
     private boolean isOfHistory(final long identity)
     {
-        return 0 == owner.history() || identity == owner.history();
+        return 0 == owner.history() || Histories.isOf(owner.history(), identity);
     }
 
     /**
@@ -288,7 +294,7 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link
             onLeader(redirect.leaderId(), clock.nanoTime());
             if (isOfHistory(redirect.identity()))
             {
-                owner.onConnected(this, redirect.identity());
+                owner.onConnected(this, redirect.history());
             }
             else
             {

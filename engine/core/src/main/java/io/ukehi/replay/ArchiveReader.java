@@ -5,7 +5,9 @@ import io.ukehi.internal.archive.Range;
 import io.ukehi.internal.archive.Recording;
 import io.ukehi.internal.archive.Timeline;
 import io.ukehi.internal.archive.Timelines;
+import io.ukehi.internal.protocol.Histories;
 import io.ukehi.internal.replica.Replayer;
+import io.ukehi.internal.statemachine.Branches;
 import io.ukehi.push.MessageListener;
 import io.ukehi.push.OtherHistoryException;
 import io.ukehi.push.Position;
@@ -53,7 +55,10 @@ public final class ArchiveReader
 
     private final Path archive;
     private final Position from;
-    private long history;
+    private long identity;
+    /** The branch of the position in its own cluster. */
+    private long branchId;
+    private Branches branches;
     /** The last entry that the position's cluster has in common with the line; {@link Long#MAX_VALUE} for all. */
     private long sharedIndex;
     /** The number of the topic's next message; 0 while it is not known. */
@@ -89,7 +94,7 @@ public final class ArchiveReader
             if (step.command() instanceof final byte[] command && ReplayStep.Outcome.FAILED != step.outcome())
             {
                 listener.onCommand(step.header(), new UnsafeBuffer(command), 0, command.length,
-                    new Position(reader.history, step.index() + 1, 0));
+                    new Position(reader.historyAt(step.index()), step.index() + 1, 0));
             }
         });
     }
@@ -125,7 +130,7 @@ public final class ArchiveReader
                     reader.number = message.number() + 1;
                     // The entry may have further messages, so the position stays at it.
                     listener.onMessage(decoder.apply((byte[])message.content()), step.index(),
-                        new Position(reader.history, step.index(), reader.number));
+                        new Position(reader.historyAt(step.index()), step.index(), reader.number));
                 }
             }
         });
@@ -134,7 +139,7 @@ public final class ArchiveReader
     private Position run(final StateMachine machine, final Consumer<ObservedMachine.Step> listener)
     {
         final Timeline timeline = timeline();
-        history = timeline.identity();
+        identity = timeline.identity();
         final boolean hasBranched = Long.MAX_VALUE != sharedIndex;
         if (0 == from.index() && 0 == from.number() || !hasBranched && from.index() > timeline.lastIndex())
         {
@@ -159,9 +164,14 @@ public final class ArchiveReader
         }
 
         final ObservedMachine observed = new ObservedMachine(machine, timeline.times(), false);
-        final CheckedSteps steps = new CheckedSteps(listener);
+        final CheckedSteps steps = new CheckedSteps(step ->
+        {
+            checkBranch();
+            listener.accept(step);
+        });
         try (Replayer replayer = observed.replayerFrom(start, steps))
         {
+            branches = replayer.branches();
             steps.follow(replayer.checks());
             long toIndex = range.toIndex();
             observed.replay(replayer, beforeIndex, Math.min(toIndex, sharedIndex));
@@ -179,7 +189,24 @@ public final class ArchiveReader
                 replayer.applyTo(toIndex);
             }
 
-            return new Position(history, Math.max(range.fromIndex(), steps.end(toIndex) + 1), number);
+            final long nextIndex = Math.max(range.fromIndex(), steps.end(toIndex) + 1);
+            checkBranch();
+            return new Position(historyAt(nextIndex - 1), nextIndex, number);
+        }
+    }
+
+    private long historyAt(final long index)
+    {
+        return identity ^ branches.idAt(index);
+    }
+
+    /** Only the position's own cluster can have gone on without entries that the reader has got from it. */
+    private void checkBranch()
+    {
+        if (0 != from.history() && Long.MAX_VALUE == sharedIndex && branches.has(branchId) &&
+            branches.hasLeft(branchId, Histories.seenIndex(from.index(), from.number())))
+        {
+            throw new OtherHistoryException(from);
         }
     }
 
@@ -195,12 +222,14 @@ public final class ArchiveReader
                 throw new IllegalArgumentException(
                     archive + " does not say which cluster is meant: name the directory that has its identity");
             }
-            final Timeline own =
-                all.stream().filter(line -> from.history() == line.identity()).findFirst().orElse(null);
+            final long cluster = all.stream().flatMap(line -> line.parts().stream()).map(Timeline.Part::identity)
+                .filter(named -> Histories.isOf(from.history(), named)).findFirst().orElse(from.history());
+            branchId = from.history() ^ cluster;
+            final Timeline own = all.stream().filter(line -> cluster == line.identity()).findFirst().orElse(null);
             // A cluster that has gone on beside its restored successor may be production, or a forgotten remnant.
             final boolean hasGoneOn = null != own && !own.isGivenUp();
             final List<Timeline> meant = all.stream().filter(line -> !line.isGivenUp() && (0 == from.history() ||
-                (hasGoneOn ? line.sharedIndex(from.history()) : sharedIndex(own, line)) >= 0)).toList();
+                (hasGoneOn ? line.sharedIndex(cluster) : sharedIndex(own, line)) >= 0)).toList();
             if (meant.isEmpty())
             {
                 throw new OtherHistoryException(from);
@@ -218,6 +247,6 @@ public final class ArchiveReader
     /** @param own the line of the position's cluster; null if the archive has none of its files. */
     private long sharedIndex(final Timeline own, final Timeline line)
     {
-        return null == own ? line.sharedIndex(from.history()) : line.sharedIndex(own);
+        return null == own ? line.sharedIndex(from.history() ^ branchId) : line.sharedIndex(own);
     }
 }

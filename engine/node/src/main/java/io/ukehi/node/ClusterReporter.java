@@ -19,21 +19,17 @@ final class ClusterReporter implements ClusterListener
         "\"ukehi status\" shows if it does not";
 
     private final int memberId;
-    private final long bootstrapTimeoutNs;
     private final LongSupplier identity;
     private final Consumer<String> report;
 
     /**
      * @param memberId           the id of this member.
-     * @param bootstrapTimeoutNs how long a new member waits for silent ones.
      * @param identity           supplies the identity of this member's cluster, or 0 if there is none.
      * @param report             receives the text of each report.
      */
-    public ClusterReporter(
-        final int memberId, final long bootstrapTimeoutNs, final LongSupplier identity, final Consumer<String> report)
+    public ClusterReporter(final int memberId, final LongSupplier identity, final Consumer<String> report)
     {
         this.memberId = memberId;
-        this.bootstrapTimeoutNs = bootstrapTimeoutNs;
         this.identity = identity;
         this.report = report;
     }
@@ -73,10 +69,18 @@ final class ClusterReporter implements ClusterListener
         else if (silentIds.length > 0)
         {
             report.accept("member " + memberId + " is new and waits for " + members(silentIds) +
-                ", which may belong to a cluster already. Without an answer a new cluster begins " +
-                TimeUnit.NANOSECONDS.toSeconds(bootstrapTimeoutNs) +
-                " s after this member's start (ukehi.bootstrap.timeout)");
+                ", which may belong to a cluster already. If this member should have data, check its data " +
+                "directory. A new cluster begins when all members of ukehi.members have started");
         }
+    }
+
+    @Override
+    public void onOnlyCopies(final boolean isByClock)
+    {
+        report.accept("the data directories of member " + memberId + " and of most voters are copies, so commands " +
+            "after the time of the copies may be lost. The cluster goes on as after a restore, and tells the " +
+            "readers that have seen such commands" + (isByClock ? "" : ". The clocks do not fit the terms in the " +
+            "data, so set them: fencing tokens and unique ids may have been given before"));
     }
 
     @Override

@@ -190,7 +190,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
                 events.info("finds no data in " + Path.of(context.dataDirectoryName()).toAbsolutePath() +
                     ", and starts with an empty state");
             }
-            helpers = new HelperThreads(storage, events, sleeper);
+            helpers = new HelperThreads(storage, counters, events, sleeper);
             member = new NodeReplica(context, storage, archive, aeron, events, clock, owner ->
                 new ReplicaEvents(context.memberId(), owner, aeron, counters, events, commands, requests, clock));
             agent = new NodeAgent(context, member, aeron, counters, events, commands, requests, clients, keepAlive,

@@ -64,7 +64,7 @@ final class NodeReplica
         }
         final Raft raft = replica.raft();
         final ClusterReporter reporter = new ClusterReporter(
-            memberId, context.bootstrapTimeoutNs(), raft::clusterIdentity,
+            memberId, raft::clusterIdentity,
             text -> nodeEvents.errors.onError(new ClusterException(text)));
         replica.cluster(directory.cluster(), reporter);
         if (0 == raft.configurationIndex())

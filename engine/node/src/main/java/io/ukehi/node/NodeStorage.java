@@ -21,6 +21,7 @@ import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.internal.storage.Origin;
+import io.ukehi.internal.storage.Seal;
 import io.ukehi.internal.storage.Storage;
 import io.ukehi.log.WriteMode;
 import java.io.InputStream;
@@ -32,6 +33,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.agrona.CloseHelper;
@@ -41,9 +43,14 @@ import org.agrona.concurrent.NanoClock;
 /** What a member stores: term and vote, the log, and snapshots. */
 final class NodeStorage
 {
+    private static final long SEAL_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+
     private final NodeContext context;
     private final NanoClock clock;
     private final ErrorLog errors;
+    private final Seal seal;
+    private long sealedIndex;
+    private long sealedNs;
     private Storage storage;
     private Storage snapshotStorage;
     /** Null until the directory is open. */
@@ -56,6 +63,7 @@ final class NodeStorage
         this.context = context;
         this.clock = clock;
         this.errors = errors;
+        this.seal = new Seal(Path.of(context.dataDirectoryName()));
     }
 
     /** Takes the data directory for this process. */
@@ -81,6 +89,7 @@ final class NodeStorage
             start = new MemberStart(storage, snapshotStorage, context.memberId(), logConfig(), snapshotConfig())
                 .verifier(() -> join(intact))
                 .origin(Origin.of(Path.of(context.dataDirectoryName())))
+                .putBack(seal.isBroken())
                 .incarnation(context.clusterIncarnation())
                 .open(ThreadLocalRandom.current().nextLong() | 1, clock);
         }
@@ -92,10 +101,22 @@ final class NodeStorage
             throw thrown;
         }
         log = start.log();
+        seal.renew();
         final RecoveryReport found = start.recovery();
         if (0 != found.doubtfulTo() && DoubtFile.Reason.NEW_DIRECTORY != found.doubtReason())
         {
             errors.onError(new DoubtException(context.memberId(), found));
+        }
+    }
+
+    /** Renews the seal while the log grows, so that it also shows a copy from this run. The snapshots' thread. */
+    void keepSealed(final long commitIndex)
+    {
+        if (commitIndex != sealedIndex && Math.abs(clock.nanoTime() - sealedNs) >= SEAL_INTERVAL_NS)
+        {
+            sealedIndex = commitIndex;
+            sealedNs = clock.nanoTime();
+            seal.renew();
         }
     }
 
@@ -193,7 +214,8 @@ final class NodeStorage
     /** @param isHealthy whether the node has not failed, so that the log may be written to once more. */
     void close(final boolean isHealthy)
     {
-        CloseHelper.closeAll(errors, isHealthy ? log : null, start, snapshotStorage, storage);
+        CloseHelper.closeAll(errors, isHealthy ? log : null, start, null == log ? null : seal::renew,
+            snapshotStorage, storage);
     }
 
     static BackupSource.Files snapshotFiles(final NodeContext context)

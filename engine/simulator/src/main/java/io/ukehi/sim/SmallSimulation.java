@@ -10,6 +10,7 @@ import io.ukehi.sim.scenario.procedures.Procedures;
 import io.ukehi.sim.scenario.reboots.Reboots;
 import io.ukehi.sim.scenario.restores.Restores;
 import io.ukehi.sim.scenario.sizes.Sizes;
+import io.ukehi.sim.scenario.successions.Successions;
 import io.ukehi.sim.scenario.upgrades.Upgrades;
 import java.util.List;
 import java.util.Locale;
@@ -31,6 +32,7 @@ enum SmallSimulation
     OVERLOADS(Overloads::new),
     DISASTERS(Disasters::new, 4, 1),
     SIZES(Sizes::new, 4, 2),
+    SUCCESSIONS(Successions::new, 4, 3),
     MIX_UPS(MixUps::new);
 
     private final LongFunction<Simulation> factory;

@@ -504,7 +504,7 @@ class SecurityTest
         final long clientId = (Long)field(field(field(field(client, "core"), "transport"), "adapter"), "clientId");
         owner[0] = new ClientIdentity("shop", Role.WRITE);
         assertEquals(AsyncPublication.LOST,
-            frontend.stream(clientId, 1, 0, 0, 0, StreamCode.values()[0], new UnsafeBuffer(new byte[1]), 0, 1));
+            frontend.stream(clientId, 1, 0, 0, 0, 0, StreamCode.values()[0], new UnsafeBuffer(new byte[1]), 0, 1));
         assertEquals(0, frontend.sessionCount());
     }
 

@@ -23,12 +23,12 @@ public enum CoverageMark
     MEMBER_CLAIMED,
     /** A node learns that its data directory is an older copy of itself. */
     OLDER_COPY,
+    /** A majority of the voters start on copies, and go on as after a restore. */
+    COPIES_TAKE_A_TIMED_TERM,
     /** A follower finds an entry that it has committed and that differs from its leader's. */
     LOG_FORKED,
     /** A new member learns that its cluster has already begun. */
     CLUSTER_FOUND,
-    /** A configured member is silent for so long that a cluster may begin without it. */
-    CLUSTER_BEGINS_WITHOUT_A_SILENT_MEMBER,
     /** A cluster that began without an identity gets one. */
     IDENTITY_GIVEN_LATER,
     /** A leader steps down because it no longer hears a majority. */

@@ -11,13 +11,12 @@ import java.util.function.Predicate;
  * know.
  * <p>
  * A new member helps to begin a cluster once every other configured member has said that it is new too, and that its
- * settings name the same members. If all start together, this is so at once. It waits for silent members for
- * {@link RaftConfig#bootstrapTimeoutNs}, and then begins a cluster without them. That cluster has its own identity,
- * so a silent member keeps its data and is never outvoted. A member that has heard of a cluster begins no other one,
- * also after a restart: it waits until that cluster's leader adds it.
+ * settings name the same members. It waits for a silent one without a limit, because that one may have the
+ * cluster's data. A member that has heard of a cluster begins no other one, also after a restart: it waits until that
+ * cluster's leader adds it.
  * <p>
  * A <b>single</b> member waits for nobody. It leads at once, and begins its cluster with the first request. If it has
- * lost its disk, the other members can tell it until then.
+ * lost its disk, the other members can tell it until then, and it serves no client that names them.
  */
 final class Bootstrap
 {
@@ -61,7 +60,7 @@ final class Bootstrap
         return isWanted || 0 == state.config.bootstrapTimeoutNs || !state.membership.isAlone();
     }
 
-    /** Whether this member still waits for silent ones. */
+    /** Whether the first leader still waits until no member is in doubt: see {@link Doubt}. */
     boolean isEarly()
     {
         return state.nowNs() - startNs < state.config.bootstrapTimeoutNs;
@@ -94,12 +93,8 @@ final class Bootstrap
         final int[] nowSilent = peers(peer -> !isHeardNew(peer));
         final int[] nowDifferent = peers(
             peer -> isHeardNew(peer) && peer.membersDigest != state.membership.digest());
-        isPossible = 0 == nowDifferent.length && (0 == nowSilent.length || !isEarly());
+        isPossible = 0 == nowDifferent.length && 0 == nowSilent.length;
         tell(nowSilent, nowDifferent);
-        if (isPossible && nowSilent.length > 0)
-        {
-            CoverageMark.CLUSTER_BEGINS_WITHOUT_A_SILENT_MEMBER.hit();
-        }
         return isPossible && !wasPossible && state.membership.isFirstVoter();
     }
 

@@ -88,6 +88,12 @@ final class Doubt implements Eligibility, OlderCopies
     }
 
     @Override
+    public boolean isCopyWithoutTerm()
+    {
+        return state.memory.isCopy() && !oldCopyCheck.isTermKnown();
+    }
+
+    @Override
     public boolean mayStand()
     {
         return (!isDoubtful() || isBlank()) && oldCopyCheck.isOwnLogComplete();

@@ -258,6 +258,7 @@ final class Introductions
         own.lastIndex = state.log.lastIndex();
         own.lastTerm = state.log.lastTerm();
         own.isDoubtful = copies.isDoubtful();
+        own.isCopy = copies.isCopyWithoutTerm();
         own.isLogShort = peer.isLogShort;
         own.isNew = 0 == state.log.lastIndex() && 0 == state.identity();
         own.isClaimed = peer.isClaimed;

@@ -3,7 +3,9 @@ package io.ukehi.internal.consensus;
 import io.ukehi.internal.assertion.CoverageMark;
 import io.ukehi.internal.raft.HardStateStore;
 import io.ukehi.internal.raft.Introduction;
+import io.ukehi.internal.raft.Terms;
 import io.ukehi.raft.Role;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.agrona.collections.Int2ObjectHashMap;
 
@@ -29,9 +31,11 @@ import org.agrona.collections.Int2ObjectHashMap;
  * introductions (2 s) no longer counts in step 2. After five intervals of waiting, the node shows as doubtful, and
  * reports whom it waits for.
  * <p>
- * A directory is known to be a copy if another member has seen a newer state of it, or if its file {@code lock} has
- * another inode or time of creation. So it also counts as a copy if somebody deletes that file, or if the file system
- * changes inode numbers.
+ * A directory is known to be a copy if another member has seen a newer state of it, or by its files: see
+ * {@code Origin}. If <b>a majority are copies</b>, nobody may remember what they have
+ * forgotten. Each of them then moves to a timed term before it knows the term, as a restore does ({@link Terms}). Every
+ * election needs one of them, so the next leader has such a term. A copy that no longer sees that majority has heard
+ * from one that has moved, and gets its term.
  */
 final class OldCopyCheck
 {
@@ -41,8 +45,13 @@ final class OldCopyCheck
     /** What a member has said since it knows this node's current run id. */
     private static final class Answer
     {
-        /** The term of its first answer without doubt. No earlier run of this node had a part in its later terms. */
+        /**
+         * The term of its first answer without doubt, and not as a copy. No earlier run of this node had a part in its
+         * later terms.
+         */
         long term;
+        /** Whether all its answers were those of a copy that did not know the term. */
+        boolean isCopy = true;
         /** Whether it has answered without doubt of its own. Only then its last entry counts. */
         boolean isSure;
         long lastTerm;
@@ -64,6 +73,8 @@ final class OldCopyCheck
     private boolean isLeaderConfirmed;
     private boolean isReported;
     private long sinceNs;
+    /** The term that this node has taken because a majority are copies; 0 if it has taken none. */
+    private long timedTerm;
 
     OldCopyCheck(final RaftState state)
     {
@@ -92,6 +103,7 @@ final class OldCopyCheck
         isWaiting = true;
         isTermKnown = false;
         isLeaderConfirmed = false;
+        timedTerm = 0;
         sinceNs = state.nowNs();
     }
 
@@ -155,7 +167,8 @@ final class OldCopyCheck
     void onAnswer(final int fromId, final Introduction said, final boolean hasKeptRunning)
     {
         final Answer answer = answers.computeIfAbsent(fromId, id -> new Answer());
-        answer.term = answer.isSure ? answer.term : Math.max(answer.term, said.term);
+        answer.term = answer.isSure && !answer.isCopy ? answer.term : Math.max(answer.term, said.term);
+        answer.isCopy &= said.isCopy;
         answer.heardNs = state.listening.timeNs();
         answer.hasKeptRunning = hasKeptRunning;
         // Each answer has what was committed before this node's start, so the shortest one is enough.
@@ -174,10 +187,10 @@ final class OldCopyCheck
         isLeaderConfirmed |= isAnswer && null != answer && answer.isSure;
     }
 
-    /** The highest term of the voters that have answered. The node moves to it before it calls {@link #doWork}. */
+    /** The highest term of the voters that have answered, or a timed one. The node moves to it before each call. */
     long term()
     {
-        long term = 0;
+        long term = timedTerm;
         for (int i = 0; i < state.membership.peerCount(); i++)
         {
             term = null == answerOf(i) ? term : Math.max(term, answerOf(i).term);
@@ -191,6 +204,11 @@ final class OldCopyCheck
         final long waitedNs = state.nowNs() - sinceNs;
         final boolean isTimedOut = !isRequired && waitedNs >= state.config.witnessTimeoutNs;
         final boolean isWitnessed = isLeaderConfirmed || haveAllAnswered();
+        if (!isTermKnown && !isLeaderConfirmed && isWitnessed && 0 == timedTerm && areMostCopies())
+        {
+            takeTimedTerm();
+            return;
+        }
         if (!isTermKnown && (isWitnessed || isTimedOut || (!isRequired && hasMajorityKeptRunning())))
         {
             CoverageMark.TERM_WITNESSED.hit();
@@ -207,6 +225,36 @@ final class OldCopyCheck
             isWaiting = false;
         }
         report(waitedNs);
+    }
+
+    private boolean areMostCopies()
+    {
+        long copies = 0;
+        for (int i = 0; i < state.membership.peerCount(); i++)
+        {
+            copies |= null != answerOf(i) && answerOf(i).isCopy ? 1L << i : 0;
+        }
+        return state.memory.isCopy() && state.membership.isMajority(copies, true);
+    }
+
+    /** The term skips far enough from the last entry of whichever voter is elected. */
+    private void takeTimedTerm()
+    {
+        long lastTerm = state.log.lastTerm();
+        for (int i = 0; i < state.membership.peerCount(); i++)
+        {
+            lastTerm = null == answerOf(i) ? lastTerm : Math.max(lastTerm, answerOf(i).lastTerm);
+        }
+        final long least =
+            Terms.leastAfter(lastTerm, state.membership.current().logRules().hasTimedTerms() ? 0 : lastTerm);
+        final long clockTerm = Terms.at(TimeUnit.NANOSECONDS.toMillis(state.wallNs()));
+        if (!Terms.isWorthWaiting(clockTerm, least))
+        {
+            CoverageMark.COPIES_TAKE_A_TIMED_TERM.hit();
+            final boolean isByClock = clockTerm >= least && clockTerm <= Terms.LAST_TIMED;
+            timedTerm = isByClock ? clockTerm : lastTerm + Terms.SKIPPED;
+            state.cluster.onOnlyCopies(isByClock);
+        }
     }
 
     private void report(final long waitedNs)

@@ -8,6 +8,9 @@ interface OlderCopies
     /** Whether this node may have lost entries. It tells the others. */
     boolean isDoubtful();
 
+    /** Whether this node's directory is known to be a copy, and the node has not learned the term yet. */
+    boolean isCopyWithoutTerm();
+
     /** Whether this node has no entries, and knows of no earlier ones. */
     boolean isNew();
 

@@ -38,6 +38,9 @@ public final class RaftConfig
     public long newIdentity;
     /** Whether the cluster goes on without a lost majority, so that older entries have another identity. */
     public boolean isRecovered;
+
+    /** Identity of the cluster from which a restore or a recovery has made the data directory; otherwise 0. */
+    public long parentIdentity;
     /** Seed of the election timeouts: different on every node, or all of them stand for election together. */
     public long randomSeed;
 

@@ -1,5 +1,6 @@
 package io.ukehi.internal.raft;
 
+import io.ukehi.internal.protocol.Histories;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -9,11 +10,13 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  * How cluster time stands to the members' clocks from an entry on. It is the payload of a {@link EntryType#NO_OP}.
  * Releases up to 0.5.0 have written that entry without a payload.
  * <pre>
- *   0               8               16
- *  +---------------+---------------+
- *  |  offset  i64  |  outage  i64  |
- *  +---------------+---------------+
+ *   0               8               16              24
+ *  +---------------+---------------+ - - - - - - - +
+ *  |  offset  i64  |  outage  i64  | branch id i64 |
+ *  +---------------+---------------+ - - - - - - - +
  * </pre>
+ * Only a leader's first entry after a skip of terms has a branch id: see {@link Histories}.
+ * <p>
  * The offset shrinks by one part in {@value #SLEW} of the time that passes. A leader appends a record when its term
  * begins, and whenever the clocks depart from that rule by more than {@link #TOLERANCE_NS}.
  *
@@ -27,6 +30,9 @@ public record ClockRecord(long index, long timeNs, long offsetNs, long outageNs)
 {
     /** Bytes of the payload. */
     public static final int LENGTH = 2 * Long.BYTES;
+
+    /** Bytes of a payload with a branch id. */
+    public static final int LENGTH_WITH_BRANCH = LENGTH + Long.BYTES;
 
     /** Cluster time approaches the time of day by one part in so many, no faster than a poor quartz may run. */
     public static final long SLEW = 1_000;
@@ -42,6 +48,19 @@ public record ClockRecord(long index, long timeNs, long offsetNs, long outageNs)
     {
         payload.putLong(0, offsetNs, LITTLE_ENDIAN);
         payload.putLong(Long.BYTES, outageNs, LITTLE_ENDIAN);
+    }
+
+    /** Adds a branch id to that payload. */
+    public static void encodeBranch(final MutableDirectBuffer payload, final long branchId)
+    {
+        payload.putLong(LENGTH, branchId, LITTLE_ENDIAN);
+    }
+
+    /** The branch id in an entry of type {@link EntryType#NO_OP}; 0 if it has none. */
+    public static long branchIdOf(final EntryCursor entry)
+    {
+        return entry.payloadLength() < LENGTH_WITH_BRANCH ?
+            0 : entry.buffer().getLong(entry.payloadOffset() + LENGTH, LITTLE_ENDIAN);
     }
 
     /** The record in the present entry of a cursor; null if it has none. */

@@ -12,13 +12,21 @@ public interface ClusterListener
     };
 
     /**
-     * This member is new and waits for others. A cluster begins when they have answered, or without them after
-     * {@code ukehi.bootstrap.timeout}.
+     * This member is new and waits for others. A cluster begins when they have answered.
      *
      * @param silentIds  configured members that have not answered.
      * @param differentIds new members whose settings name other members than this one's.
      */
     default void onAwaited(final int[] silentIds, final int[] differentIds)
+    {
+    }
+
+    /**
+     * This member and most voters have started on copies of their data directories, so it has taken a timed term.
+     *
+     * @param isByClock false if the clocks are of no use, so that the term may not be above all lost ones.
+     */
+    default void onOnlyCopies(final boolean isByClock)
     {
     }
 

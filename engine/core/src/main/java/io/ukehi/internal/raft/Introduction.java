@@ -82,6 +82,8 @@ public final class Introduction
     public long lastTerm;
     /** Whether the sender may have lost entries. */
     public boolean isDoubtful;
+    /** Whether the sender's directory is known to be a copy, and its term may still be an old one. */
+    public boolean isCopy;
     /** Whether {@link #knownRunId} began without committed entries that the run before had acknowledged. */
     public boolean isLogShort;
     /** Whether two nodes use the receiver's member id. Then the address is that of the other one. */

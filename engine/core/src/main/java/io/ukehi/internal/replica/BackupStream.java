@@ -58,6 +58,8 @@ public final class BackupStream implements StreamSource
         subscriptions.add(subscription);
         subscription.position(records.index());
         subscription.state = records;
+        // A member that has yet to load the snapshot does not know its branches.
+        subscription.history = records.index() <= replica.appliedIndex() ? replica.history() : 0;
         return StreamCode.DATA;
     }
 

@@ -5,12 +5,13 @@ import io.ukehi.internal.statemachine.CommandApplier;
 import io.ukehi.log.StorageException;
 import io.ukehi.statemachine.SnapshotTask;
 import java.nio.charset.StandardCharsets;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The replicated state at one index, written as the records of a snapshot over many cycles: the sessions, the timers,
- * the state machine, the messages to clients, then the request keys. Without timers, messages or keys there is no
- * record of them. {@link StateLoad} reads the records. Duty-cycle thread.
+ * the state machine, the messages to clients, the request keys, then the log's branches. Without timers, messages, keys
+ * or branches there is no record of them. {@link StateLoad} reads the records. Duty-cycle thread.
  */
 final class FrozenState
 {
@@ -33,6 +34,7 @@ final class FrozenState
     private final SnapshotTask pushes;
     /** Null if there are none. */
     private final SnapshotTask keys;
+    private final DirectBuffer branches;
     private final UnsafeBuffer description;
     private int sessionsWritten;
     private boolean isTaskOpen = true;
@@ -66,6 +68,7 @@ final class FrozenState
         this.timers = applier.timers().freeze();
         this.pushes = applier.pushes().freeze();
         this.keys = applier.keys().freeze();
+        this.branches = applier.branches().toRecord();
         this.description = new UnsafeBuffer(applier.schema().forSnapshot().getBytes(StandardCharsets.UTF_8));
         writer.kind(kind);
         applier.frozen(true);
@@ -89,13 +92,15 @@ final class FrozenState
 
     private int nextKind()
     {
+        final int afterKeys = 0 == branches.capacity() ? RecordWriter.END : RecordWriter.BRANCHES;
+        final int afterPushes = null == keys ? afterKeys : RecordWriter.KEYS;
         return switch (kind)
         {
             case RecordWriter.SESSIONS -> null == timers ? RecordWriter.STATE : RecordWriter.TIMERS;
             case RecordWriter.TIMERS -> RecordWriter.STATE;
-            case RecordWriter.STATE ->
-                null != pushes ? RecordWriter.PUSHES : null != keys ? RecordWriter.KEYS : RecordWriter.END;
-            case RecordWriter.PUSHES -> null == keys ? RecordWriter.END : RecordWriter.KEYS;
+            case RecordWriter.STATE -> null == pushes ? afterPushes : RecordWriter.PUSHES;
+            case RecordWriter.PUSHES -> afterPushes;
+            case RecordWriter.KEYS -> afterKeys;
             default -> RecordWriter.END;
         };
     }
@@ -110,6 +115,7 @@ final class FrozenState
             case RecordWriter.TIMERS -> timers.doWork(writer);
             case RecordWriter.PUSHES -> pushes.doWork(writer);
             case RecordWriter.KEYS -> keys.doWork(writer);
+            case RecordWriter.BRANCHES -> writer.write(branches, 0, branches.capacity());
             default -> writer.write(description, 0, description.capacity());
         };
     }

@@ -103,9 +103,9 @@ public final class LogSource implements StreamSource
             subscription.position(applied + 1);
         }
         final long from = subscription.position();
-        if (from - 1 > applied)
+        if (!reader.end.admits(replica, subscription, from - 1 > applied))
         {
-            reader.end.refuseIfCurrent(replica, subscription, Math.min(log.firstIndex(), applied + 1));
+            return false;
         }
         if (from > applied || 0 == from)
         {

@@ -40,6 +40,7 @@ public final class MemberStart implements AutoCloseable
     private Optional<SnapshotManifest> intact;
     private long origin;
     private long formerOrigin;
+    private boolean isPutBack;
     private long incarnation;
     private MemberDirectory directory;
     private SnapshotStore snapshots;
@@ -82,6 +83,13 @@ public final class MemberStart implements AutoCloseable
         return this;
     }
 
+    /** Sets whether a copy has replaced some of the directory's files, although their origin is the same. */
+    public MemberStart putBack(final boolean isSo)
+    {
+        isPutBack = isSo;
+        return this;
+    }
+
     /** Sets the incarnation of the cluster that a member with an empty log joins; 0 keeps that of the directory. */
     public MemberStart incarnation(final long ofSettings)
     {
@@ -108,6 +116,7 @@ public final class MemberStart implements AutoCloseable
             recovery = log().recovery();
             formerOrigin = directory.cluster().origin();
             directory.cluster().onOrigin(origin);
+            directory.cluster().isCopy(isPutBack || directory.cluster().isCopy());
             takeIncarnation();
             openSnapshots();
             if (SnapshotStart.hasGap(snapshots, log()) && logConfig.mayAskPeers())
@@ -188,7 +197,8 @@ public final class MemberStart implements AutoCloseable
         config.logId = directory.logId();
         config.isRecovered = 0 != incarnation;
         final ParentFile.Parent parent = ParentFile.read(storage);
-        if (null != parent && Rehearsal.is(parent.identity()))
+        config.parentIdentity = null == parent ? 0 : parent.identity();
+        if (Rehearsal.is(config.parentIdentity))
         {
             // A rehearsal stays one when an operator also tries a recovery of the quorum.
             config.newIdentity = Rehearsal.identityOf(config.newIdentity);

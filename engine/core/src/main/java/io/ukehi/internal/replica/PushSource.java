@@ -133,9 +133,8 @@ public final class PushSource implements StreamSource
         else
         {
             final long last = TOPIC_AT_INDEX == wanted.kind ? replica.appliedIndex() : pushes.lastOfTopic(wanted.id);
-            if (subscription.position() - 1 > last)
+            if (!wanted.end.admits(replica, subscription, subscription.position() - 1 > last))
             {
-                wanted.end.refuseIfCurrent(replica, subscription, last + 1);
                 return false;
             }
         }

@@ -12,6 +12,7 @@ import io.ukehi.internal.snapshot.BackupReader;
 import io.ukehi.internal.snapshot.SnapshotChunks;
 import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.internal.statemachine.AppliedListener;
+import io.ukehi.internal.statemachine.Branches;
 import io.ukehi.internal.statemachine.CommandApplier;
 import io.ukehi.internal.statemachine.EntryHeader;
 import io.ukehi.statemachine.StateMachine;
@@ -164,6 +165,11 @@ public final class Replayer implements AutoCloseable
     public long lastPublished(final long topic)
     {
         return applier.pushes().lastOfTopic(topic);
+    }
+
+    public Branches branches()
+    {
+        return applier.branches();
     }
 
     public ReplayChecks checks()

@@ -138,6 +138,10 @@ final class StateLoad
         {
             keys.onRecord(buffer, offset, length);
         }
+        else if (RecordWriter.BRANCHES == kind)
+        {
+            applier.branches().load(buffer, offset, length);
+        }
         else
         {
             throw new SnapshotException("the snapshot at index " + input.manifest().index() +

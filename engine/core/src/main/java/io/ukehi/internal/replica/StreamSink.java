@@ -24,6 +24,7 @@ public interface StreamSink
         long clientId,
         long subscriptionId,
         long sentBefore,
+        long history,
         long position,
         int remaining,
         StreamCode code,

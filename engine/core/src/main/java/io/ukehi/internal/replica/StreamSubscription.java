@@ -29,6 +29,10 @@ final class StreamSubscription
     /** What the source keeps with the subscription. */
     Object state;
     long sentBytes;
+    /** The history of the client's position. Each message tells it, so a source can give the client a later one. */
+    long history;
+    /** The last entry of which the client may have got something before it subscribed. */
+    long seenIndex;
 
     /** Whether the client has sent a request since the last cycle. */
     boolean isJustAsked;
@@ -251,7 +255,7 @@ final class StreamSubscription
         final int offset,
         final int length)
     {
-        final int result = sink.send(clientId, id, sentBytes, after, remaining, code, buffer, offset, length);
+        final int result = sink.send(clientId, id, sentBytes, history, after, remaining, code, buffer, offset, length);
         isGone |= StreamSink.GONE == result;
         isHeldUp |= StreamSink.LATER == result;
         isAnswerDue &= StreamSink.SENT != result;

@@ -72,6 +72,8 @@ public final class Streams
         final long clientId,
         final long id,
         final SourceKind kind,
+        final long history,
+        final long seenIndex,
         final long position,
         final long credit,
         final DirectBuffer buffer,
@@ -106,6 +108,8 @@ public final class Streams
         {
             final StreamSubscription subscription =
                 new StreamSubscription(sink, pool, sources.get(kind), clientId, id, position);
+            subscription.history = history;
+            subscription.seenIndex = seenIndex;
             subscription.grant(credit);
             if (slowClients.contains(clientId))
             {
@@ -170,7 +174,7 @@ public final class Streams
     /** A client that misses this message asks again. */
     private void refuse(final long clientId, final long id, final StreamCode code)
     {
-        sink.send(clientId, id, 0, 0, 0, code, StreamSubscription.NOTHING, 0, 0);
+        sink.send(clientId, id, 0, 0, 0, 0, code, StreamSubscription.NOTHING, 0, 0);
     }
 
     /** A client has closed its connection. */

@@ -6,7 +6,10 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.Map;
 
-/** Tells a data directory from a copy of its files. An image of the whole file system looks like the original. */
+/**
+ * Tells a data directory from a copy of all its files. {@link Seal} tells it if a copy has replaced only some. An image
+ * of the whole file system looks like the original.
+ */
 public final class Origin
 {
     private Origin()
@@ -22,10 +25,14 @@ public final class Origin
      */
     public static long of(final Path directory)
     {
+        return stampOf(directory.resolve(FileStorage.LOCK_FILE));
+    }
+
+    static long stampOf(final Path path)
+    {
         try
         {
-            final Map<String, Object> file = Files.readAttributes(
-                directory.resolve(FileStorage.LOCK_FILE), "unix:ino,creationTime");
+            final Map<String, Object> file = Files.readAttributes(path, "unix:ino,creationTime");
             return Long.reverse((Long)file.get("ino")) ^ ((FileTime)file.get("creationTime")).toMillis();
         }
         catch (final IOException | UnsupportedOperationException ex)

@@ -110,10 +110,10 @@ class BootstrapTest
     }
 
     @Test
-    void shouldWaitForASilentMemberAndThenBeginWithoutIt()
+    void shouldWaitForASilentMemberWithoutALimit()
     {
         start();
-        for (long ns = 0; ns < TIMEOUT_NS; ns += 500 * MS)
+        for (long ns = 0; ns < 3 * TIMEOUT_NS; ns += 500 * MS)
         {
             assertFalse(votesForANewOne());
             introduceNew(2, 1, 2, 3);
@@ -121,6 +121,7 @@ class BootstrapTest
         }
         assertEquals(List.of("awaited [3] []"), solo.operator.heard);
         introduceNew(2, 1, 2, 3);
+        introduceNew(3, 1, 2, 3);
         solo.pass(SoloRaft.HEARTBEAT_NS);
         assertTrue(votesForANewOne());
     }

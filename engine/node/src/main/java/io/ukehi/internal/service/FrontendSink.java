@@ -22,6 +22,7 @@ final class FrontendSink implements StreamSink
         final long clientId,
         final long subscriptionId,
         final long sentBefore,
+        final long history,
         final long position,
         final int remaining,
         final StreamCode code,
@@ -30,7 +31,7 @@ final class FrontendSink implements StreamSink
         final int length)
     {
         final int result = frontend.get().stream(
-            clientId, subscriptionId, sentBefore, position, remaining, code, buffer, offset, length);
+            clientId, subscriptionId, sentBefore, history, position, remaining, code, buffer, offset, length);
         return switch (result)
         {
             case Outlet.SENT -> SENT;

@@ -96,6 +96,8 @@ public final class ClientRequest
     public long position;
     /** Bytes that the subscription may have sent; -1 to end it. */
     public long credit;
+    public long history;
+    public long seenIndex;
     public AdminOperation operation;
     /** Member to which the operation applies, if any. */
     public int targetId;

@@ -75,6 +75,8 @@ public abstract class SteppedMember implements RunningMember, ReplicaListener, P
     public long bootId = 1;
     /** Tells the files from a copy of them; 0 if the file system does not say. */
     public long origin;
+    /** Whether the next start finds that a copy has overwritten files of the directory. */
+    public boolean isPutBack;
     /** When the member starts if it is down. */
     public long startDueNs = NEVER;
     /** The power fails after so many more operations of the disk; negative if it does not. */
@@ -153,6 +155,10 @@ public abstract class SteppedMember implements RunningMember, ReplicaListener, P
         while (workCount > 0 && !log.isFull());
     }
 
+    protected void afterStop()
+    {
+    }
+
     /** The member has stopped by itself, with a message for the operator. */
     protected void onStopped(final RuntimeException stop)
     {
@@ -205,7 +211,8 @@ public abstract class SteppedMember implements RunningMember, ReplicaListener, P
         startDueNs = NEVER;
         final SnapshotConfig owner = snapshotConfig();
         start = new MemberStart(disk.faults(this), disk, id, logConfig().bootId(bootId), owner).origin(origin)
-            .open(random.nextLong() | 1, cluster::timeNs);
+            .putBack(isPutBack).open(random.nextLong() | 1, cluster::timeNs);
+        isPutBack = false;
         log = start.log();
         store = start.snapshots();
         Rule.check(Math.max(log.lastIndex(), start.directory().doubt().doubtfulTo()) >= owedIndex,
@@ -267,6 +274,7 @@ public abstract class SteppedMember implements RunningMember, ReplicaListener, P
         {
             replica.stop();
             replica = null;
+            afterStop();
         }
     }
 

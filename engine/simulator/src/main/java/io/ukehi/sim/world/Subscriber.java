@@ -234,7 +234,16 @@ final class Subscriber implements PushListener, KvWatchListener
         {
             close();
         }
-        user.misbehave();
+        boolean hasReturned = false;
+        try
+        {
+            user.misbehave();
+            hasReturned = true;
+        }
+        finally
+        {
+            next -= hasReturned || NO_TOPIC == topic || null == position ? 0 : 1;
+        }
     }
 
     @Override

@@ -54,10 +54,11 @@ abstract class PushStreamHarness extends PushHarness implements StreamSink
     };
 
     boolean subscribe(
-        final long subscriptionId, final SourceKind source, final long position, final long credit,
-        final DirectBuffer bytes)
+        final long subscriptionId, final SourceKind source, final long history, final long seenIndex,
+        final long position, final long credit, final DirectBuffer bytes)
     {
-        streams.onSubscribe(clientId, subscriptionId, source, position, credit, bytes, 0, bytes.capacity());
+        streams.onSubscribe(
+            clientId, subscriptionId, source, history, seenIndex, position, credit, bytes, 0, bytes.capacity());
         return true;
     }
 
@@ -66,6 +67,7 @@ abstract class PushStreamHarness extends PushHarness implements StreamSink
         final long toClientId,
         final long subscriptionId,
         final long sentBefore,
+        final long history,
         final long position,
         final int remaining,
         final StreamCode code,
@@ -75,7 +77,7 @@ abstract class PushStreamHarness extends PushHarness implements StreamSink
     {
         final UnsafeBuffer copy = new UnsafeBuffer(new byte[StreamDataEncoder.BLOCK_LENGTH + length]);
         new StreamDataEncoder().wrap(copy, 0).subscriptionId(subscriptionId).sentBefore(sentBefore)
-            .position(position).remaining(remaining).code(code);
+            .history(history).position(position).remaining(remaining).code(code);
         copy.putBytes(StreamDataEncoder.BLOCK_LENGTH, buffer, offset, length);
         final StreamDataDecoder data = new StreamDataDecoder().wrap(
             copy, 0, StreamDataDecoder.BLOCK_LENGTH, StreamDataDecoder.SCHEMA_VERSION);

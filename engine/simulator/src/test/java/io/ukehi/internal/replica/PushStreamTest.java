@@ -222,9 +222,9 @@ class PushStreamTest extends PushStreamHarness
         {
             @Override
             public int send(
-                final long toClientId, final long subscriptionId, final long sentBefore, final long position,
-                final int remaining, final StreamCode code, final DirectBuffer buffer, final int offset,
-                final int length)
+                final long toClientId, final long subscriptionId, final long sentBefore, final long history,
+                final long position, final int remaining, final StreamCode code, final DirectBuffer buffer,
+                final int offset, final int length)
             {
                 codes.append(code).append(' ');
                 return SENT;
@@ -236,11 +236,11 @@ class PushStreamTest extends PushStreamHarness
                 return true;
             }
         }, new BufferPool(Long.MAX_VALUE)).source(SourceKind.PUSH, new PushSource(replica));
-        refusing.onSubscribe(1, 1, SourceKind.PUSH, 0, 100, bytes, 0, 15);
-        refusing.onSubscribe(1, 2, SourceKind.PUSH, 0, 100, bytes, 0, 20);
+        refusing.onSubscribe(1, 1, SourceKind.PUSH, 0, 0, 0, 100, bytes, 0, 15);
+        refusing.onSubscribe(1, 2, SourceKind.PUSH, 0, 0, 0, 100, bytes, 0, 20);
         bytes.putInt(0, 2);
         bytes.putInt(4, -1);
-        refusing.onSubscribe(1, 3, SourceKind.PUSH, 0, 100, bytes, 0, 20);
+        refusing.onSubscribe(1, 3, SourceKind.PUSH, 0, 0, 0, 100, bytes, 0, 20);
         assertEquals("UNSUPPORTED UNSUPPORTED UNSUPPORTED ", codes.toString());
     }
 
@@ -285,10 +285,10 @@ class PushStreamTest extends PushStreamHarness
         wanted.putInt(0, 2);
         wanted.putLong(8, TOPIC);
         send("x".repeat(900));
-        subscribe(1, SourceKind.PUSH, 1, 500, wanted);
+        subscribe(1, SourceKind.PUSH, 0, 0, 1, 500, wanted);
         streams.doWork(nowNs);
         replica.pushes().load();
-        subscribe(1, SourceKind.PUSH, 1, 5000, wanted);
+        subscribe(1, SourceKind.PUSH, 0, 0, 1, 5000, wanted);
         assertDoesNotThrow(() -> streams.doWork(nowNs));
     }
 
@@ -350,7 +350,7 @@ class PushStreamTest extends PushStreamHarness
     void shouldTellOnceThatAPositionIsNotInThisHistory(final String position)
     {
         send("a");
-        client.identity(7);
+        client.history(7);
         client.toTopic(TOPIC, Position.parse(position), 0, new byte[0], listener);
         for (int i = 0; i < 3; i++)
         {

@@ -165,9 +165,9 @@ class ReplicaSnapshotTest
         {
             @Override
             public int send(
-                final long clientId, final long subscriptionId, final long sentBefore, final long position,
-                final int remaining, final StreamCode code, final DirectBuffer buffer, final int offset,
-                final int length)
+                final long clientId, final long subscriptionId, final long sentBefore, final long history,
+                final long position, final int remaining, final StreamCode code, final DirectBuffer buffer,
+                final int offset, final int length)
             {
                 refused.add(StreamCode.TOO_MANY == code ? clientId : 0);
                 return hasRoom(clientId) ? SENT : LATER;
@@ -189,7 +189,7 @@ class ReplicaSnapshotTest
         final LongConsumer subscribe = clientId ->
         {
             final int credit = isConnectionFull ? 1 : 0;
-            streams.onSubscribe(clientId, 1, SourceKind.SNAPSHOT, 0, credit, new UnsafeBuffer(), 0, 0);
+            streams.onSubscribe(clientId, 1, SourceKind.SNAPSHOT, 0, 0, 0, credit, new UnsafeBuffer(), 0, 0);
             streams.doWork(nowNs);
         };
         LongStream.rangeClosed(1, BackupStream.LIMIT + 1).forEach(subscribe);

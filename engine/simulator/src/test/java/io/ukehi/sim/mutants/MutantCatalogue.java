@@ -49,6 +49,7 @@ final class MutantCatalogue
         MUTANTS.addAll(RunMutants.all());
         MUTANTS.addAll(OverloadMutants.all());
         MUTANTS.addAll(SizeMutants.all());
+        MUTANTS.addAll(SuccessionMutants.all());
     }
 
     private MutantCatalogue()
@@ -454,7 +455,7 @@ final class MutantCatalogue
         add(40, "a member accepts any new run of another member", "internal/consensus/RunIds",
             "return 0 == peer.runId || (peer.isOtherSettled && !state.isPresent(peer));", "return true;");
         add(40, "a new cluster does not wait for silent members", "internal/consensus/Bootstrap",
-            "return state.nowNs() - startNs < state.config.bootstrapTimeoutNs;", "return false;");
+            " && 0 == nowSilent.length;", " && (0 == nowSilent.length || !isEarly());");
         add(40, "a new member forgets that there is a cluster", "internal/consensus/Bootstrap",
             "if (0 != state.memory.foundIdentity() || 0 != state.identity())", "if (false)");
         add(40, "a new version begins before all members know it", "internal/consensus/ClusterLimits",

@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
  *  the expected members, which the settings or the cluster name     the client
  *  all have one identity, or have not answered                      is bound to it
  *  have several identities                                          sends nothing, and keeps asking them
- *  most have another identity, and none has the old one             takes that cluster for a restored one
+ *  most have another identity, and none has the old one             follows if that cluster was restored from its own
  * </pre>
  * The first identity must come from an endpoint of the settings, or from most of the expected members. An address that
  * is not expected may belong to another cluster by now, and is passed over. If the settings name the identity, the
@@ -50,6 +50,8 @@ public final class MemberClusters
     private final LongSupplier memberIdentity;
     /** Identity of the client's cluster; 0 while it knows none. */
     private long own;
+    /** The cluster from which that one was restored; 0 if the client knows none. */
+    private long parent;
     /** Whether any address has sent an identity, even one that the client could not take. */
     private boolean mayHaveBegun;
     private String split;
@@ -68,9 +70,10 @@ public final class MemberClusters
         isChecked = named.isNamed();
     }
 
-    /** A member has sent the identity of its cluster. */
-    public void onIdentity(final Member member, final long identity)
+    /** A member has sent the identity of its cluster, and that of the cluster from which it was restored. */
+    public void onIdentity(final Member member, final long identity, final long ofParent)
     {
+        member.parent = ofParent;
         final boolean isNews = !member.hasSentIdentity || identity != member.identity;
         member.hasSentIdentity = true;
         mayHaveBegun |= 0 != identity;
@@ -79,6 +82,7 @@ public final class MemberClusters
         {
             compare();
         }
+        parent = 0 == parent && 0 != own && own == identity ? ofParent : parent;
     }
 
     /** Whether an address has last answered for the client's cluster. False for null. */
@@ -201,12 +205,38 @@ public final class MemberClusters
             common = member.isExpected && 0 != member.identity ? member.identity : common;
         }
         final boolean isFirstChoice = !isChecked && members.isConfiguredIn(common);
-        if (common != own && mayTake(common) && (isFirstChoice || isOfMost(common)))
+        if (common == own || !mayTake(common) || !isFirstChoice && !isOfMost(common))
+        {
+            return;
+        }
+        final long related = relatedParent(common);
+        if (isFirstChoice || 0 != related || null != memberIdentity)
         {
             own = common;
+            parent = related;
             mayHaveBegun = 0 != own;
             listener.onSuccessor();
         }
+        else if (0 != common)
+        {
+            split = "the members belong to cluster " + ClusterIdentities.text(common) + " now, which was not " +
+                "restored from this client's cluster " + describeOwn() + ", and so lacks its data. Start them on " +
+                "their data directories, or restart the client if you mean the new cluster";
+        }
+    }
+
+    /** The parent of a cluster, if that is the client's cluster, or also its parent, as after a second restore. */
+    private long relatedParent(final long identity)
+    {
+        for (final Member member : members.all())
+        {
+            if (0 != identity && identity == member.identity && 0 != member.parent &&
+                (own == member.parent || parent == member.parent))
+            {
+                return member.parent;
+            }
+        }
+        return 0;
     }
 
     private boolean isOfMost(final long identity)

@@ -117,6 +117,8 @@ public final class RequestPublisher
         final Member to,
         final long subscriptionId,
         final SourceKind source,
+        final long history,
+        final long seenIndex,
         final long position,
         final long credit,
         final DirectBuffer bytes)
@@ -125,6 +127,8 @@ public final class RequestPublisher
             .subscriptionId(subscriptionId)
             .position(position)
             .credit(credit)
+            .history(history)
+            .seenIndex(seenIndex)
             .source(source);
         buffer.putBytes(subscribe.limit(), bytes, 0, bytes.capacity());
         return send(to, subscribe.limit() + bytes.capacity()) > 0;

@@ -5,15 +5,15 @@ import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.codecs.client.StreamDataDecoder;
 import io.ukehi.internal.client.Turns;
+import io.ukehi.internal.protocol.Histories;
 import io.ukehi.push.Position;
 import io.ukehi.push.PushListener;
 import io.ukehi.push.PushSubscription;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
-
-import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 import static io.ukehi.internal.protocol.PushRequest.FILTER_FIELD;
 import static io.ukehi.internal.protocol.PushRequest.FILTER_OFFSET_FIELD;
@@ -37,6 +37,8 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
 
     /** Why members give the client no keys, a line each; empty or null if there is nothing to tell. */
     Supplier<String> noLeaderText = () -> "";
+    /** The history that the first leader has announced. The position has it until it has one of its own. */
+    long firstHistory;
     private final PushListener listener;
     private final Consumer<Throwable> failures;
     private final Turns turns;
@@ -47,9 +49,9 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
     private final long intervalNs;
     private final PushRecordDecoder record = new PushRecordDecoder();
     /** The parts of {@link #position()}. The index is 0 until it is known, and always for a session. */
-    private long history;
     private long nextIndex;
     private long next;
+    private long seenIndex;
     private final boolean isProgressWanted;
     /** The index from which on messages are wanted, while their first number is not known; then 0. */
     private long sinceIndex;
@@ -89,12 +91,13 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
         this.link = link;
         this.intervalNs = intervalNs;
         isOfSession = SESSION == kind;
-        history = from.history();
         nextIndex = from.index();
         next = from.number();
+        seenIndex = Histories.seenIndex(nextIndex, next);
         sinceIndex = 0 == next ? nextIndex : 0;
         isProgressWanted = 0 != nextIndex;
         receiver = new StreamReceiver(SourceKind.PUSH, (long)ordinal << Integer.SIZE, WINDOW_LENGTH, intervalNs, this);
+        receiver.history(from.history());
         source = new UnsafeBuffer(new byte[FILTER_FIELD + filter.length]);
         source.putInt(FILTER_OFFSET_FIELD, filterOffset, LITTLE_ENDIAN);
         source.putLong(ID_FIELD, id, LITTLE_ENDIAN);
@@ -115,11 +118,12 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
      *
      * @param newConnects  how often the client has found a leader; 0 while it looks for one.
      * @param newSessionId of the client; 0 while it has none.
-     * @param identity     of the leader's cluster; 0 if it has none.
+     * @param ofLeader     the history that the leader has announced; 0 if it has announced none.
      */
-    int doWork(final long newConnects, final long newSessionId, final long identity, final long now)
+    int doWork(final long newConnects, final long newSessionId, final long ofLeader, final long now)
     {
         nowNs = now;
+        firstHistory = 0 == firstHistory ? ofLeader : firstHistory;
         if (isOfSession && newSessionId != sessionId)
         {
             // The messages of another session begin with 1.
@@ -129,18 +133,17 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
             connects = 0;
             receiver.end();
         }
-        if (0 == newConnects || (isOfSession ? 0 == sessionId : 0 == identity && 0 != history))
+        if (0 != connects && newConnects != connects)
+        {
+            // The next leader may belong to another cluster.
+            receiver.history(history());
+        }
+        if (0 == newConnects || (isOfSession ? 0 == sessionId : 0 == ofLeader && 0 != history()))
         {
             // The receiver keeps the subscription, so that it can end it if the same member leads again.
             connects = 0;
             return 0;
         }
-        if (!isOfSession && 0 != history && identity != history)
-        {
-            tellOtherHistory();
-            return 1;
-        }
-        history = identity;
         if (newConnects != connects || !receiver.isOpen() && now - subscribedNs >= intervalNs)
         {
             // Another leader; or the present one has refused, and may have room now.
@@ -168,7 +171,7 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
     {
         final int end = offset + length;
         int at = offset;
-        while (!isClosed && end - at >= PushRecordDecoder.BLOCK_LENGTH)
+        while (!isClosed && receiver.isOpen() && end - at >= PushRecordDecoder.BLOCK_LENGTH)
         {
             record.wrap(buffer, at, PushRecordDecoder.BLOCK_LENGTH, PushRecordDecoder.SCHEMA_VERSION);
             final int messageOffset = at + PushRecordDecoder.BLOCK_LENGTH;
@@ -181,6 +184,7 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
             if (0 == record.number())
             {
                 completeBefore = record.index();
+                seenIndex = Math.max(seenIndex, record.index() - 1);
                 passTo(record.index());
             }
             else if (record.number() >= next)
@@ -189,10 +193,17 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
                 final boolean isLastOfEntry = end - at >= PushRecordDecoder.BLOCK_LENGTH &&
                     buffer.getLong(at + PushRecordDecoder.indexEncodingOffset(), LITTLE_ENDIAN) > record.index();
                 passTo(isLastOfEntry && isProgressWanted ? record.index() + 1 : record.index());
+                seenIndex = Math.max(seenIndex, record.index());
                 next = record.number() + 1;
                 deliver(buffer, messageOffset, messageLength);
             }
         }
+    }
+
+    @Override
+    public long seenIndex()
+    {
+        return seenIndex;
     }
 
     private void passTo(final long index)
@@ -208,8 +219,20 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
         }
         catch (final Throwable ex)
         {
-            failures.accept(ex);
+            nextIndex = Math.min(nextIndex, record.index());
+            onThrown(ex, record.number());
         }
+    }
+
+    /** A read model must have no hole, so a topic's subscription begins again where its listener has thrown. */
+    private void onThrown(final Throwable thrown, final long number)
+    {
+        if (!isOfSession)
+        {
+            next = number;
+            receiver.end();
+        }
+        failures.accept(thrown);
     }
 
     @Override
@@ -234,7 +257,7 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
         final long missed = next;
         next = position;
         subscribe(nowNs);
-        tell(() -> listener.onMissed(missed, position - 1));
+        tellMissed(missed);
     }
 
     /** The leader knows with which message the subscription begins, or from which index on it has all of them. */
@@ -247,26 +270,37 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
             subscribe(nowNs);
             return;
         }
+        final long foundIndex = sinceIndex;
         sinceIndex = 0;
         next = position;
         subscribe(nowNs);
-        if (isAnyMissing)
+        if (isAnyMissing && !tellMissed(0))
         {
-            tell(() -> listener.onMissed(0, position - 1));
+            sinceIndex = foundIndex;
+        }
+    }
+
+    /** Tells of the messages before the next one. Returns false if the listener has thrown. */
+    private boolean tellMissed(final long fromNumber)
+    {
+        try
+        {
+            listener.onMissed(fromNumber, next - 1);
+            return true;
+        }
+        catch (final Throwable ex)
+        {
+            onThrown(ex, fromNumber);
+            return false;
         }
     }
 
     private void tellOtherHistory()
     {
         close();
-        tell(() -> listener.onOtherHistory(source.getLong(ID_FIELD, LITTLE_ENDIAN), position()));
-    }
-
-    private void tell(final Runnable call)
-    {
         try
         {
-            call.run();
+            listener.onOtherHistory(source.getLong(ID_FIELD, LITTLE_ENDIAN), position());
         }
         catch (final Throwable ex)
         {
@@ -277,7 +311,7 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
     @Override
     public Position position()
     {
-        return new Position(history, nextIndex, next);
+        return new Position(history(), nextIndex, next);
     }
 
     @Override
@@ -327,7 +361,7 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
     /** That of {@link #position()}, without an allocation. */
     public long history()
     {
-        return history;
+        return 0 == receiver.history() ? firstHistory : receiver.history();
     }
 
     /** While it is paused, the receiver grants no further credit. Messages that are in flight still arrive. */

@@ -24,7 +24,7 @@ public final class PushSubscriptions
     private Supplier<String> noLeaderText = () -> "";
     private PushReceiver ofSession;
     private int lastOrdinal;
-    private long identity;
+    private long history;
 
     /**
      * @param link       to the present leader; false while there is none.
@@ -65,15 +65,16 @@ public final class PushSubscriptions
     public PushReceiver toTopic(
         final long topic, final Position from, final int filterOffset, final byte[] filter, final PushListener listener)
     {
+        final PushReceiver receiver = add(PushRequest.TOPIC, topic, from, filterOffset, filter, listener);
         // A program may store the position before it polls.
-        final Position named = 0 == from.history() ? new Position(identity, from.index(), from.number()) : from;
-        return add(PushRequest.TOPIC, topic, named, filterOffset, filter, listener);
+        receiver.firstHistory = history;
+        return receiver;
     }
 
-    /** Sets the identity of the leader's cluster; 0 if it has none, or there is no leader. */
-    public void identity(final long ofCluster)
+    /** Sets the history that the leader has announced; 0 if it has announced none, or there is no leader. */
+    public void history(final long ofLeader)
     {
-        identity = ofCluster;
+        history = ofLeader;
     }
 
     /** Sets the text with which later subscriptions explain why they have no leader. */
@@ -116,7 +117,7 @@ public final class PushSubscriptions
             }
             else
             {
-                workCount += receiver.doWork(connects, sessionId, identity, nowNs);
+                workCount += receiver.doWork(connects, sessionId, history, nowNs);
             }
         }
         return workCount;

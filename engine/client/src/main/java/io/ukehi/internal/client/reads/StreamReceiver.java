@@ -3,6 +3,7 @@ package io.ukehi.internal.client.reads;
 import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.codecs.client.StreamDataDecoder;
+import io.ukehi.internal.protocol.Histories;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -37,7 +38,14 @@ public final class StreamReceiver
          *
          * @return false if that is not possible now.
          */
-        boolean send(long subscriptionId, SourceKind source, long position, long credit, DirectBuffer bytes);
+        boolean send(
+            long subscriptionId,
+            SourceKind source,
+            long history,
+            long seenIndex,
+            long position,
+            long credit,
+            DirectBuffer bytes);
     }
 
     /** Handles what arrives. */
@@ -45,6 +53,12 @@ public final class StreamReceiver
     {
         /** A complete piece of data, and the position after it. */
         void onData(long position, DirectBuffer buffer, int offset, int length);
+
+        /** The last entry of which the handler may have got something: see {@link Histories#seenIndex}. */
+        default long seenIndex()
+        {
+            return 0;
+        }
 
         /** Something was lost, and the receiver has subscribed again from the last position. */
         default void onAgain()
@@ -70,6 +84,7 @@ public final class StreamReceiver
     private Requests member;
     private int pieceLength;
     private long id;
+    private long history;
     private long position;
     private long received;
     private long granted;
@@ -131,7 +146,7 @@ public final class StreamReceiver
     {
         if (null != member)
         {
-            member.send(id, source, SAME_POSITION, NO_MORE, NOTHING);
+            member.send(id, source, 0, 0, SAME_POSITION, NO_MORE, NOTHING);
             member = null;
         }
     }
@@ -158,6 +173,18 @@ public final class StreamReceiver
     public long position()
     {
         return position;
+    }
+
+    /** The history of that position, which the member may replace by a later one; 0 while it is not known. */
+    public long history()
+    {
+        return history;
+    }
+
+    /** Sets the history for the next subscription. */
+    public void history(final long ofPosition)
+    {
+        history = ofPosition;
     }
 
     /** How long the member has sent nothing. It answers at least once in an interval. */
@@ -187,8 +214,8 @@ public final class StreamReceiver
     {
         final long credit = isPaused ? granted : received + windowLength;
         final boolean isSent = isAnswered ?
-            member.send(id, source, SAME_POSITION, credit, NOTHING) :
-            member.send(id, source, position, credit, sourceBytes);
+            member.send(id, source, 0, 0, SAME_POSITION, credit, NOTHING) :
+            member.send(id, source, history, handler.seenIndex(), position, credit, sourceBytes);
         if (!isSent)
         {
             return 0;
@@ -203,14 +230,15 @@ public final class StreamReceiver
     public void onStreamData(
         final StreamDataDecoder data, final DirectBuffer buffer, final int offset, final int length, final long nowNs)
     {
-        onStreamData(data.subscriptionId(), data.sentBefore(), data.position(), data.remaining(), data.code(), buffer,
-            offset, length, nowNs);
+        onStreamData(data.subscriptionId(), data.sentBefore(), data.history(), data.position(), data.remaining(),
+            data.code(), buffer, offset, length, nowNs);
     }
 
     /** A member has sent a StreamData with these fields. Ignores what belongs to no present subscription. */
     public void onStreamData(
         final long subscriptionId,
         final long sentBefore,
+        final long ofData,
         final long after,
         final int remaining,
         final StreamCode code,
@@ -234,11 +262,13 @@ public final class StreamReceiver
         {
             isAnswered = true;
             received += length;
+            history = 0 == ofData ? history : ofData;
             onPart(remaining, after, buffer, offset, length);
         }
         else
         {
             member = null;
+            history = StreamCode.ENDED == code ? ofData : history;
             handler.onEnd(code, after);
         }
     }

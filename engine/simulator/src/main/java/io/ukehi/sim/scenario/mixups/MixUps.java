@@ -29,8 +29,7 @@ import java.util.Set;
  *   <li>a leader has all entries that its cluster has acknowledged in earlier terms;</li>
  *   <li>an older copy is in doubt before a member that remembers a later run accepts it;</li>
  *   <li>a read shows all that was acknowledged before it;</li>
- *   <li>no member begins a cluster while members of an existing one can tell it, or before it has waited for silent
- *   ones;</li>
+ *   <li>no member begins a cluster while members of an existing one can tell it, or without all its members;</li>
  *   <li>after the mistakes, a cluster has a leader if most of its members have lost nothing.</li>
  * </ul>
  */
@@ -470,12 +469,11 @@ public final class MixUps implements Simulation
 
     /**
      * A leader has written the first entry of a cluster. No member that was up beside it for long enough to say so
-     * belongs to another cluster, and it has waited for those that were down all the time.
+     * belongs to another cluster, and none was down all the time.
      */
     void onBegun(final MixUpHost leader)
     {
         final long sinceNs = timeNs - 20 * MixUpHost.INTRODUCTION_NS;
-        final boolean hasWaited = timeNs - leader.runNs >= MixUpHost.BOOTSTRAP_NS;
         for (int id = 1; id < leader.settings.length; id++)
         {
             final MixUpHost other = leader.settings[id] > 0 ? machines.get(leader.settings[id] - 1) : leader;
@@ -483,7 +481,7 @@ public final class MixUps implements Simulation
                 0 == other.replica().raft().clusterIdentity() ||
                 other.replica().raft().clusterIdentity() == leader.replica().raft().clusterIdentity(),
                 "no cluster begins beside a member of another", leader.address, other.address);
-            Rule.check(hasWaited || other.isUp() || other.endNs >= leader.runNs,
+            Rule.check(other.isUp() || other.endNs >= leader.runNs,
                 "a new cluster waits for silent members", leader.address, other.address);
         }
     }

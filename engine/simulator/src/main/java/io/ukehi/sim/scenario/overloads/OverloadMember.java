@@ -1,32 +1,22 @@
 package io.ukehi.sim.scenario.overloads;
 
-import io.ukehi.internal.bounded.BufferPool;
 import io.ukehi.internal.checks.CheckPolicy;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.log.LogConfig;
-import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.replica.ReplicaLimits;
-import io.ukehi.internal.replica.ReplicaListener;
 import io.ukehi.internal.replica.SnapshotPolicy;
-import io.ukehi.internal.service.ClientReplies;
-import io.ukehi.internal.service.ClientService;
 import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.internal.timing.CycleBudget;
-import io.ukehi.internal.transport.ClientFrontend;
-import io.ukehi.internal.transport.ClientFrontendConfig;
-import io.ukehi.internal.transport.DropCounters;
-import io.ukehi.raft.Role;
 import io.ukehi.sim.SimApplication;
 import io.ukehi.sim.SimRandom;
 import io.ukehi.sim.environment.ChargedMachine;
-import io.ukehi.sim.environment.SimAddresses;
 import io.ukehi.sim.environment.SimClock;
 import io.ukehi.sim.environment.SmallStorage;
-import io.ukehi.sim.stepped.SteppedMember;
+import io.ukehi.sim.stepped.ServingMember;
 import io.ukehi.statemachine.StateMachine;
 
 /** A member of {@link Overloads}, with a node's default limits and timeouts. It does nothing else while it works. */
-final class OverloadMember extends SteppedMember
+final class OverloadMember extends ServingMember
 {
     /** As often as a node's helper thread does. */
     private static final long REMINDER_NS = 25 * SimClock.MS;
@@ -35,17 +25,13 @@ final class OverloadMember extends SteppedMember
 
     /** The time that the duty cycle has reached, which is ahead of the cluster's while it works. */
     long clockNs;
-    final PerfectPort port;
 
     private final Overloads world;
-    private ClientFrontend frontend;
-    private ClientService service;
 
     OverloadMember(final Overloads world, final int id, final SimRandom random)
     {
-        super(world, id, random);
+        super(world, id, random, world.ports);
         this.world = world;
-        port = new PerfectPort(world.ports, SimAddresses.addressOf(id), random);
         // The clients have their turn after the members, whose next cycle has then begun.
         port.isBusy = () -> clockNs > world.timeNs() + world.stepNs;
     }
@@ -108,53 +94,16 @@ final class OverloadMember extends SteppedMember
     }
 
     @Override
-    protected ReplicaListener listener()
-    {
-        return new ClientReplies(() -> frontend)
-        {
-            @Override
-            protected Replica replica()
-            {
-                return replica;
-            }
-
-            @Override
-            public void onRoleChange(final Role role, final long term, final int leaderId)
-            {
-                OverloadMember.this.onRoleChange(role, term, leaderId);
-                super.onRoleChange(role, term, leaderId);
-            }
-
-            @Override
-            public void onRefused(final int fromId, final String reason)
-            {
-                OverloadMember.this.onRefused(fromId, reason);
-            }
-        };
-    }
-
-    @Override
     protected void beforeStart()
     {
         replica.timedBy(() -> clockNs, CycleBudget.quantumNs(raftConfig().heartbeatIntervalNs, 1) + id * SKEW_NS);
-        final ClientFrontendConfig config = new ClientFrontendConfig(SimAddresses.CLUSTER_ID, 0, id);
-        config.terms = port.termLengths();
-        frontend = new ClientFrontend(port, config, new DropCounters(), null);
-        service = new ClientService(replica, () -> frontend, new BufferPool(Long.MAX_VALUE), null, () -> 0);
+        super.beforeStart();
     }
 
     @Override
     protected void beforeWork()
     {
         clockNs = world.timeNs();
-        service.poll(clockNs);
-        service.keepSessions(clockNs);
-    }
-
-    @Override
-    protected void runHelpers()
-    {
-        service.doWork(world.timeNs());
-        super.runHelpers();
+        super.beforeWork();
     }
 }

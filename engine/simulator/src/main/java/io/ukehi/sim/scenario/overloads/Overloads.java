@@ -1,21 +1,18 @@
 package io.ukehi.sim.scenario.overloads;
 
-import io.ukehi.client.AsyncClient;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.CommandReply;
 import io.ukehi.client.SteppedClient;
-import io.ukehi.internal.client.link.ClientAccess;
 import io.ukehi.raft.ReadConsistency;
-import io.ukehi.sim.environment.SimAddresses;
 import io.ukehi.sim.environment.SimClock;
 import io.ukehi.sim.environment.WorkCosts;
+import io.ukehi.sim.stepped.PerfectPort;
 import io.ukehi.sim.stepped.SteppedCluster;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 
 /**
  * Clients give a cluster seconds of work at once: commands, queries, timers and a snapshot. The seed says what each
@@ -150,15 +147,8 @@ public final class Overloads extends SteppedCluster<OverloadMember>
 
     private SteppedClient connect()
     {
-        final PerfectPort port = new PerfectPort(ports, "user" + clients.size() + ":4000", random);
-        final ClientContext context = new ClientContext()
-            .endpoints(SimAddresses.endpoints(IntStream.rangeClosed(1, size).toArray()))
-            .clusterId(SimAddresses.CLUSTER_ID).embeddedDriver(true).maxOutstanding(2048).nanoClock(this::timeNs);
-        ClientAccess.of(ClientContext.class, AsyncClient.class).ports(context, (settings, receiver, listener) ->
-        {
-            port.receiver = receiver;
-            return port;
-        });
+        final ClientContext context = PerfectPort.newClient(ports, "user" + clients.size() + ":4000", random, size)
+            .maxOutstanding(2048).nanoClock(this::timeNs);
         clients.add(new SteppedClient(context, 1));
         return clients.getLast();
     }

@@ -8,8 +8,10 @@ import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.internal.storage.Origin;
+import io.ukehi.internal.storage.Seal;
 import io.ukehi.log.StorageException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -132,6 +134,7 @@ public final class RecoverQuorumCommand implements Callable<Integer>
             }
             new QuorumRecovery(storage, Origin.of(member.directory), TermClock.SYSTEM)
                 .acceptLoss(null == group ? null : group.end().members(), report.lastTerm());
+            Files.deleteIfExists(member.directory.resolve(Seal.FILE_NAME));
             member.output.print("the member votes and counts again from its next start", "isChanged", true);
             return 0;
         }
@@ -146,7 +149,7 @@ public final class RecoverQuorumCommand implements Callable<Integer>
         try (ClusterFile cluster = ClusterFile.open(storage))
         {
             cluster.onOrigin(Origin.of(member.directory));
-            return cluster.isCopy();
+            return cluster.isCopy() || new Seal(member.directory).isBroken();
         }
     }
 
@@ -312,7 +315,7 @@ public final class RecoverQuorumCommand implements Callable<Integer>
         System.out.println("Start all other members first: if a majority is not in doubt, this member repairs " +
             "itself. Otherwise use this command on as few members as make a majority: those whose last entry has the " +
             "highest term and, of these, the highest index.");
-        System.out.println("The cluster keeps its identity, so readers do not notice the loss: build their read " +
+        System.out.println("Readers that have seen lost commands are told, and must build their read " +
             "models again. If a running member remembers the lost entries, this one is doubtful again after its " +
             "start. Then repeat the command.");
     }

@@ -19,32 +19,23 @@ public record TermClock(EpochClock clock, LongConsumer pause, Consumer<String> w
     static final TermClock SYSTEM = new TermClock(System::currentTimeMillis,
         ms -> LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(ms)), text -> System.err.println("ukehi: " + text));
 
-    /** A procedure that closely follows another waits, because the next could not know a term ahead of the clock. */
-    private static final long MAX_WAIT_SECONDS = 60;
     private static final long PAUSE_MS = 100;
-    /** A second in 2146. Unique ids would soon pass 2^53, and a token has few terms left. */
-    private static final long LAST_TERM = 4_000_000_000L;
 
-    /**
-     * Returns the term.
-     *
-     * @param knownTerm the highest one in the data that is left.
-     * @param olderTerm that of the last entry, if members may not recognize a short skip after it; otherwise 0.
-     */
+    /** Returns the term. The parameters are those of {@link Terms#leastAfter}. */
     long termAfter(final long knownTerm, final long olderTerm)
     {
-        final long least = Math.max(knownTerm + Terms.skipAfter(knownTerm), olderTerm + Terms.SKIPPED);
+        final long least = Terms.leastAfter(knownTerm, olderTerm);
         long term = Terms.at(clock.time());
-        for (; term < least && least - term <= MAX_WAIT_SECONDS; term = Terms.at(clock.time()))
+        for (; Terms.isWorthWaiting(term, least); term = Terms.at(clock.time()))
         {
             pause.accept(PAUSE_MS);
         }
         final String shown = "this machine's clock shows " + Instant.ofEpochMilli(clock.time());
-        if (term > LAST_TERM)
+        if (term > Terms.LAST_TIMED)
         {
             throw new IllegalStateException(shown + ", which would use up the fencing tokens: set the clock");
         }
-        if (term >= least && Terms.isTimed(term))
+        if (term >= least)
         {
             return term;
         }

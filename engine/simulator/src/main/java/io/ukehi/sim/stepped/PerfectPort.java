@@ -1,8 +1,11 @@
-package io.ukehi.sim.scenario.overloads;
+package io.ukehi.sim.stepped;
 
+import io.ukehi.client.AsyncClient;
+import io.ukehi.client.ClientContext;
 import io.ukehi.codecs.client.MessageHeaderDecoder;
 import io.ukehi.codecs.client.QueryReplyDecoder;
 import io.ukehi.internal.aeron.encryption.Caller;
+import io.ukehi.internal.client.link.ClientAccess;
 import io.ukehi.internal.client.link.ClientEndpoint;
 import io.ukehi.internal.client.link.ClientPort;
 import io.ukehi.internal.connection.FragmentReceiver;
@@ -17,26 +20,29 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NoOpIdleStrategy;
 
 /** The port of a client or a member in a network without delays and limits. */
-final class PerfectPort implements ClientPort, FrontendPort
+public final class PerfectPort implements ClientPort, FrontendPort
 {
     private static final int CLIENT_STREAM_ID = 4000;
 
     /** While this is true, nobody gets what this port has sent, as with a media driver in a busy duty cycle. */
-    BooleanSupplier isBusy = () -> false;
-    /** Of a client. */
-    FragmentReceiver receiver;
+    public BooleanSupplier isBusy = () -> false;
     /** Whether the next answer to a query is lost. */
-    boolean losesAnswer;
+    public boolean losesAnswer;
 
     private final Map<String, PerfectPort> network;
     private final String channel;
     private final SimRandom random;
     private final List<Link> incoming = new ArrayList<>();
+    private final List<Link> outgoing = new ArrayList<>();
+    /** Of a client. */
+    private FragmentReceiver receiver;
+    private boolean isDown;
 
     /** @param network the ports by their channels. */
     PerfectPort(final Map<String, PerfectPort> network, final String address, final SimRandom random)
@@ -45,6 +51,28 @@ final class PerfectPort implements ClientPort, FrontendPort
         this.channel = SimAddresses.channelOf(address);
         this.random = random;
         network.put(channel, this);
+    }
+
+    /** The settings of a client at a new port, with the endpoints of the members 1 to {@code size}. */
+    public static ClientContext newClient(
+        final Map<String, PerfectPort> network, final String address, final SimRandom random, final int size)
+    {
+        final PerfectPort port = new PerfectPort(network, address, random);
+        final ClientContext context = new ClientContext()
+            .endpoints(SimAddresses.endpoints(IntStream.rangeClosed(1, size).toArray()))
+            .clusterId(SimAddresses.CLUSTER_ID).embeddedDriver(true);
+        ClientAccess.of(ClientContext.class, AsyncClient.class).ports(context, (settings, receiver, listener) ->
+        {
+            port.receiver = receiver;
+            return port;
+        });
+        return context;
+    }
+
+    /** Takes new connections again after {@link #close()}. */
+    void listen()
+    {
+        isDown = false;
     }
 
     private final class Link extends MemoryOutlet
@@ -81,9 +109,16 @@ final class PerfectPort implements ClientPort, FrontendPort
     @Override
     public Outlet open(final String toChannel, final int streamId)
     {
-        final List<Link> links = network.get(toChannel.split("\\|")[0]).incoming;
-        links.add(new Link(links.size() + 1));
-        return links.getLast();
+        final PerfectPort to = network.get(toChannel.split("\\|")[0]);
+        final Link link = new Link(to.incoming.size() + 1);
+        if (to.isDown)
+        {
+            link.close();
+            return link;
+        }
+        to.incoming.add(link);
+        outgoing.add(link);
+        return link;
     }
 
     @Override
@@ -215,5 +250,8 @@ final class PerfectPort implements ClientPort, FrontendPort
     @Override
     public void close()
     {
+        isDown = true;
+        incoming.forEach(Link::abandon);
+        outgoing.forEach(Link::close);
     }
 }
