@@ -112,7 +112,7 @@
     </sbe:message>
     <sbe:message name="Message" id="106" description="To the program, in the order of a subscription's numbers: a message of the state machine">
         <field name="id" id="1" type="int64" description="Of the subscription"/>
-        <field name="history" id="2" type="int64" description="The identity of the cluster. To resume a topic, subscribe with it and the next number"/>
+        <field name="history" id="2" type="int64" description="Names the cluster and the branch of its log. To resume a topic, subscribe with it and the next number"/>
         <field name="number" id="3" type="int64" description="Of the message in its topic or session: 1, 2, 3, and so on"/>
         <field name="index" id="4" type="int64" description="Of the log entry that made the state machine send it"/>
         <data name="bytes" id="5" type="varBytes" description="The message"/>

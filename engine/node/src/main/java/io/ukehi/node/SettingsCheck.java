@@ -32,11 +32,13 @@ import io.ukehi.internal.http.HttpAddress;
 import io.ukehi.internal.http.HttpToken;
 import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.security.SecuritySetting;
+import io.ukehi.internal.os.Platform;
 import io.ukehi.internal.settings.NodeAddress;
 import io.ukehi.internal.settings.Setting;
 import io.ukehi.internal.settings.Settings;
 import io.ukehi.internal.shm.MemberDriver;
 import io.ukehi.internal.statemachine.SkippedCall;
+import io.ukehi.log.Durability;
 import java.io.File;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -55,6 +57,7 @@ final class SettingsCheck
     private final NodeContext context;
     private final Settings settings;
     private final List<String> problems;
+    private boolean isDirectoryDefault;
 
     SettingsCheck(final NodeContext context)
     {
@@ -78,6 +81,7 @@ final class SettingsCheck
         if (problems.isEmpty())
         {
             checkExposure(context, problems);
+            checkLastingDirectory();
         }
         return problems;
     }
@@ -153,6 +157,28 @@ final class SettingsCheck
             "everything, set " + name + "=" + SecuritySetting.OFF + " instead";
     }
 
+    /** A member that serves other hosts is no experiment, so it must find its data again at its next start. */
+    private void checkLastingDirectory()
+    {
+        if (!isExposed(new InetSocketAddress(context.listen().host(), 0)))
+        {
+            return;
+        }
+        final Path directory = Path.of(context.dataDirectoryName()).toAbsolutePath();
+        if (isDirectoryDefault && !Files.exists(directory.resolve(IdentityFile.FILE_NAME)))
+        {
+            problems.add(DATA_DIR.property() + " is not set, and " + directory + " has no data. That default " +
+                "changes with the working directory, so a member at a network address must name its directory");
+        }
+        final String fileSystem =
+            Platform.fileSystemOf(Stream.iterate(directory, Path::getParent).filter(Files::exists).findFirst().get());
+        if (Durability.ASYNC != context.durability() && List.of("tmpfs", "ramfs").contains(fileSystem))
+        {
+            problems.add(DATA_DIR.property() + ": " + directory + " is on " + fileSystem + ", which a reboot " +
+                "empties. Use a disk, or accept that loss with " + NodeContext.DURABILITY_PROP_NAME + "=ASYNC");
+        }
+    }
+
     private void checkForm(final String property, final Runnable parser)
     {
         try
@@ -167,7 +193,8 @@ final class SettingsCheck
 
     private void concludeStorage()
     {
-        if (Strings.isEmpty(context.dataDirectoryName()))
+        isDirectoryDefault = Strings.isEmpty(context.dataDirectoryName());
+        if (isDirectoryDefault)
         {
             context.dataDirectoryName("ukehi-data" + File.separator + "node-" + context.memberId());
         }

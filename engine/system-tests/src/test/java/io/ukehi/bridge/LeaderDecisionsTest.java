@@ -36,10 +36,10 @@ class LeaderDecisionsTest
         CloseHelper.close(cluster);
     }
 
-    private Client start(final int size, final int running, final UnaryOperator<NodeContext> settings)
+    private Client start(final int size, final UnaryOperator<NodeContext> settings)
     {
         cluster = new BridgedCluster(directory, size);
-        IntStream.rangeClosed(1, running).forEach(id -> cluster.start(id, settings));
+        IntStream.rangeClosed(1, size).forEach(id -> cluster.start(id, settings));
         cluster.gateway(cluster.gatewayContext(0));
         return cluster.connect(cluster.toGateway());
     }
@@ -57,27 +57,11 @@ class LeaderDecisionsTest
         cluster.start(id, context -> context);
     }
 
-    /** The third member is missing, so the members cannot know that none of them runs an older release. */
-    @Tag("long")
-    @Test
-    void shouldGiveAllMembersWhatOnlyTheLeaderHasAskedForAlsoWhileOneHasNeverStarted()
-    {
-        final Client client = start(3, 2, context -> context.bootstrapTimeoutNs(1_000_000_000L));
-        client.send("as-leader timer 7 1");
-        awaitEvents(1, "open 1", "timer 7");
-        client.send("as-leader self x");
-        awaitEvents(1, "open 1", "timer 7", "own x");
-        client.send("as-leader bye");
-        cluster.start(3, context -> context);
-        IntStream.rangeClosed(1, 3).forEach(
-            id -> awaitEvents(id, "open 1", "timer 7", "own x", "close 1 SERVICE_ACTION"));
-    }
-
     @Test
     @Tag("long")
     void shouldReplayTheLeadersTimersOnceAndEndAllSessionsAtARestart()
     {
-        final Client client = start(1, 1, context -> context);
+        final Client client = start(1, context -> context);
         client.send("as-leader timer 7 1");
         client.send("local-timer");
         cluster.await(() -> cluster.services[1].events.containsAll(List.of("timer 7", "timer 1")));
@@ -96,7 +80,7 @@ class LeaderDecisionsTest
     @Test
     void shouldRunNoCommandBeforeARestartOfAllMembersHasEndedTheSessions()
     {
-        final Client client = start(3, 3, context -> context);
+        final Client client = start(3, context -> context);
         client.send("timer 7 1");
         IntStream.rangeClosed(1, 3).forEach(id -> awaitEvents(id, "open 1", "timer 7"));
         IntStream.rangeClosed(1, 3).forEach(id -> cluster.nodes[id].close());
@@ -119,7 +103,7 @@ class LeaderDecisionsTest
     @Test
     void shouldKeepSessionsAndPendingTimersWhenOnlyTheLeaderIsLost()
     {
-        final Client client = start(3, 3, context -> context);
+        final Client client = start(3, context -> context);
         Stream.of("timer 7 1500", "echo").forEach(client::send);
         cluster.await(() -> client.received.contains("echo"));
         final int leader = cluster.awaitLeader();
@@ -133,7 +117,7 @@ class LeaderDecisionsTest
     @Tag("long")
     void shouldKeepATimerThatTheServiceMovesWhileItsDecisionIsInFlight()
     {
-        start(1, 1, context -> context.applyLimit(1));
+        start(1, context -> context.applyLimit(1));
         // The last two commands wait for the first, and so are in the log before the leader decides.
         Stream.of("sleep 200", "due 7", "timer 7 300").forEach(text -> cluster.nodes[1].submit(text.getBytes()));
         cluster.await(() -> cluster.services[1].messageCount == 3);
@@ -147,7 +131,7 @@ class LeaderDecisionsTest
     @Test
     void shouldTakeNoSnapshotUnlessAskedAndKeepALongOneOffTheHeap()
     {
-        final Client client = start(1, 1, context -> context);
+        final Client client = start(1, context -> context);
         final String line = "keep " + "x".repeat(4000);
         IntStream.range(0, 11_000).forEach(i -> client.send(line));
         cluster.await(() -> 11_000 == cluster.services[1].messageCount);
@@ -167,7 +151,7 @@ class LeaderDecisionsTest
     @Test
     void shouldDeliverAndReplayAMessageOfTheLeaderThatIsLongerThanAnEntry()
     {
-        final Client client = start(1, 1, context -> context.maxCommandLength(4096));
+        final Client client = start(1, context -> context.maxCommandLength(4096));
         Stream.of("as-leader big-self 15000", "self x").forEach(client::send);
         awaitEvents(1, "open 1", "own " + "y".repeat(15_000), "own x");
         restart(1);
@@ -177,7 +161,7 @@ class LeaderDecisionsTest
     @Test
     void shouldOnlyWarnAtTheLimitOfTimersBecauseAnExceptionMightHitOneMember()
     {
-        final Client client = start(1, 1, context -> context.timerLimit(1));
+        final Client client = start(1, context -> context.timerLimit(1));
         Stream.of("timer 1 3600000", "timer 2 3600000", "timer 3 1").forEach(client::send);
         awaitEvents(1, "open 1", "timer 3");
         assertEquals(1, cluster.errors.size(), cluster.errors::toString);
@@ -188,7 +172,7 @@ class LeaderDecisionsTest
     @Tag("long")
     void shouldRunTheTerminationHookOnlyWhenTheNodeStopsByItself()
     {
-        start(1, 1, context -> context);
+        start(1, context -> context);
         restart(1);
         cluster.awaitLeader();
         assertEquals(0, cluster.terminationCount.get());

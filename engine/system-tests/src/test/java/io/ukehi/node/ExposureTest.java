@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.aeron.Aeron;
 import io.ukehi.Child;
@@ -11,7 +12,9 @@ import io.ukehi.cli.UkehiTool;
 import io.ukehi.internal.cli.Tool;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.internal.os.Jvm;
+import io.ukehi.internal.os.Platform;
 import io.ukehi.kv.KvStateMachine;
+import io.ukehi.log.Durability;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -61,6 +64,27 @@ class ExposureTest
         refusal(at(host).securityDirectoryName("").securityPlain(true)::conclude);
         assertFalse(at(host).securityDirectoryName("off").conclude().isSecured());
         assertTrue(at(host).securityDirectoryName(certificates()).conclude().isSecured());
+    }
+
+    @Test
+    void shouldRefuseANewMemberAtANetworkAddressThatNamesNoDirectory()
+    {
+        final NodeContext context = at("192.0.2.1").securityDirectoryName("off").dataDirectoryName(null);
+        final String message = assertThrows(ConfigurationException.class, context::conclude).getMessage();
+        assertTrue(message.contains("ukehi.data.dir is not set"), message);
+        at("localhost").dataDirectoryName(null).conclude();
+    }
+
+    @Test
+    void shouldRefuseADurableMemberAtANetworkAddressWhoseDirectoryIsInMemory()
+    {
+        final Path memory = Path.of("/dev/shm/ukehi-never-made/data");
+        assumeTrue("tmpfs".equals(Platform.fileSystemOf(memory.getParent().getParent())));
+        final NodeContext context = at("192.0.2.1").securityDirectoryName("off").dataDirectory(memory);
+        final String message = assertThrows(ConfigurationException.class, context::conclude).getMessage();
+        assertTrue(message.contains("is on tmpfs"), message);
+        at("192.0.2.1").securityDirectoryName("off").dataDirectory(memory).durability(Durability.ASYNC).conclude();
+        at("localhost").dataDirectory(memory).conclude();
     }
 
     @ParameterizedTest

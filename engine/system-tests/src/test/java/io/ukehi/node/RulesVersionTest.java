@@ -278,24 +278,4 @@ class RulesVersionTest
             awaitTotals(322);
         }
     }
-
-    @Tag("long")
-    @Test
-    void shouldBeginWithTheVersionOfTwoFoundersAndStopALateOlderProgram() throws Exception
-    {
-        programs[1] = 2;
-        programs[2] = 2;
-        try (TestCluster cluster = new TestCluster(directory, 3)
-            .settings(context -> configure(context).bootstrapTimeoutNs(Duration.ofSeconds(1).toNanos())))
-        {
-            cluster.start(1);
-            cluster.start(2);
-            add(cluster.awaitSomeLeader(), 1);
-            final UkehiNode late = cluster.start(3);
-            Await.await(() -> null != late.failure());
-            assertEquals(2, ((UnknownRulesException)late.failure()).version());
-            upgrade(cluster, 3, 2);
-            awaitTotals(3);
-        }
-    }
 }

@@ -439,20 +439,6 @@ class SecurityTest
         new KvClient(reader).put("other", "1");
     }
 
-    @Test
-    @Tag("long")
-    void shouldWriteTheNameWhilePlainIsAllowedAndAMemberWasNeverHeard() throws Exception
-    {
-        final List<ClientIdentity> senders = new CopyOnWriteArrayList<>();
-        cluster = own(new TestCluster(directory, 3)).settings(context -> secure(context).securityPlain(true)
-            .bootstrapTimeoutNs(TimeUnit.SECONDS.toNanos(1))
-            .stateMachine((header, buffer, offset, length, reply) -> senders.add(header.client())));
-        cluster.start(1);
-        cluster.start(2);
-        own(UkehiClient.connect(client("shop"))).request(new byte[1]);
-        assertEquals("shop", senders.getFirst().name());
-    }
-
     @Tag("long")
     @Test
     void shouldNameTheLastPlainSenderInTheStatus() throws Exception

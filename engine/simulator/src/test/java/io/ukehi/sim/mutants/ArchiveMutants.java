@@ -51,7 +51,7 @@ final class ArchiveMutants
             ofDisasters("ids jump only at the first restore", 127, "table/DeferredServices",
                 "timedTerm - termBefore >= RestoreCount.TIMED_SKIP", "termBefore < 0"),
             ofDisasters("a procedure goes by the terms that are left", 127, "internal/cli/offline/TermClock",
-                "if (term >= least &&", "if (false &&"),
+                "if (term >= least)", "if (false)"),
             ofDisasters("a member votes again in its old term", 127, "internal/cli/offline/QuorumRecovery",
                 "hardState.store(clock.termAfter(hardState.term(), olderTerm), 0);", ""),
             ofDisasters("a lost time counts as an outage", 134, "internal/archive/Range",

@@ -3,6 +3,7 @@ package io.ukehi.sim.scenario.successions;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.replica.ReplicaLimits;
+import io.ukehi.internal.replica.SessionLimits;
 import io.ukehi.internal.replica.SnapshotPolicy;
 import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.sim.environment.SimClock;
@@ -58,7 +59,8 @@ final class SuccessionMember extends ServingMember
     @Override
     protected ReplicaLimits limits()
     {
-        return smallLimits(64);
+        // The sessions that the client gives up must expire.
+        return smallLimits(64).withSessions(new SessionLimits(4, 10_000 * SimClock.MS, 4, 1024, 1024));
     }
 
     @Override

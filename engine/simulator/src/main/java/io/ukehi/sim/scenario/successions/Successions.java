@@ -170,7 +170,16 @@ public final class Successions extends SteppedCluster<SuccessionMember>
     private void putBackAll(final boolean isOneLost)
     {
         catchUp();
-        replaceMembers(identity, copyAndGoOn(members));
+        final List<SimDisk> copies = copyAndGoOn(members);
+        if (random.nextBoolean())
+        {
+            say("the copies have a first life");
+            replaceMembers(identity, copies.stream().map(SimDisk::afterKill).toList());
+            members.forEach(this::markAsCopy);
+            serve();
+            stopAll();
+        }
+        replaceMembers(identity, copies);
         say("all directories come back from copies" + (isOneLost ? ", and a majority accepts the loss" : ""));
         members.forEach(this::markAsCopy);
         if (isOneLost)
