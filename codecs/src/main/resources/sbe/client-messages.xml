@@ -33,7 +33,7 @@
         <type name="NodeId" primitiveType="int32" description="Member id, 1 or greater; -1 if unknown"/>
         <type name="GroupId" primitiveType="int32" description="Raft group within the cluster"/>
         <type name="ClusterId" primitiveType="int64" description="Cluster id from the settings (ukehi.cluster.id)"/>
-        <type name="History" primitiveType="int64" description="Names the entries of a log, as in a reader's position: the cluster's identity, XOR the id of the log's newest branch if it has one. 0 if it is not known"/>
+        <type name="History" primitiveType="int64" description="Names the entries of a log, as in a reader's position: the cluster's identity, XOR the id of the log's newest branch if it has one. 0 if it is not known, as at a node that has yet to apply an entry of its term"/>
         <type name="Parent" primitiveType="int64" description="Identity of the cluster from which a restore or a recovery of the quorum has made this node's data directory; otherwise 0"/>
         <type name="Identity" primitiveType="int64" presence="optional" nullValue="0" description="Identity of the cluster, chosen at random when the cluster begins, and never 0. The field is 0 if no cluster has begun on this node"/>
         <type name="ClientId" primitiveType="int64" description="Chosen at random by the client for each session. It identifies the client at every node. Without security, anybody who knows it can act as that client"/>
@@ -194,6 +194,8 @@
         <field name="keysAndNames" id="15" type="Availability" description="Whether the cluster takes request keys and named senders. Only the leader's answer counts"/>
         <field name="history" id="16" type="History"/>
         <field name="parent" id="17" type="Parent"/>
+        <field name="formerHistory" id="18" type="History" description="The history before the newest branch"/>
+        <field name="branchIndex" id="19" type="int64" description="The first entry of the newest branch; 0 if there is none"/>
     </sbe:message>
 
     <sbe:message name="Command" id="3" description="One or more commands for the state machine. Each is a CommandRecord followed by the command's bytes; together they fill the message after the block">
@@ -238,6 +240,8 @@
         <field name="identity" id="7" type="Identity"/>
         <field name="history" id="8" type="History"/>
         <field name="parent" id="9" type="Parent"/>
+        <field name="formerHistory" id="10" type="History" description="The history before the newest branch"/>
+        <field name="branchIndex" id="11" type="int64" description="The first entry of the newest branch; 0 if there is none"/>
     </sbe:message>
 
     <sbe:message name="KeepAlive" id="6" description="A client shows that it is alive; the node answers with the same message">
@@ -411,8 +415,7 @@
         <field name="position" id="6" type="int64" description="Where the subscription starts; the meaning depends on the source. With -1, the message only grants credit"/>
         <field name="credit" id="7" type="int64" description="Total number of bytes that the node may send in all StreamData of this subscription, not counting their blocks; -1 ends the subscription. A lower number than before is ignored"/>
         <field name="source" id="8" type="SourceKind"/>
-        <field name="history" id="9" type="History" description="The history in which the client has got to its position. The node ends the subscription with POSITION_GONE and the position -1 if its log has left that history at or before seenIndex"/>
-        <field name="seenIndex" id="10" type="int64" description="The last log entry of which the client may have got something; -1 if it does not know"/>
+        <field name="history" id="9" type="History" description="The history in which the client has got to its position. The node ends the subscription with POSITION_GONE and the position -1 if its log has left that history before the position"/>
     </sbe:message>
 
     <sbe:message name="StreamData" id="51" description="Data from the source of a subscription. Its bytes follow the block, at most 16 KiB">

@@ -4,7 +4,6 @@ import io.ukehi.client.UkehiClientException;
 import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.internal.client.reads.StreamReceiver;
-import io.ukehi.internal.protocol.Histories;
 import io.ukehi.push.Position;
 import io.ukehi.statemachine.SnapshotLoader;
 import java.nio.ByteOrder;
@@ -54,8 +53,6 @@ final class LogReceiver
     private Link link;
     /** The history that the connected member has announced. */
     private long memberHistory;
-    /** The history that the first member has announced. The position has it until it has one of its own. */
-    private long firstHistory;
     private long nextIndex;
     /** Whether the listener has given up its state for a snapshot. Then commands are of no use until it has one. */
     private boolean isSnapshotDue;
@@ -106,7 +103,7 @@ final class LogReceiver
 
     long history()
     {
-        return 0 == log.history() ? firstHistory : log.history();
+        return log.history();
     }
 
     long nextIndex()
@@ -126,14 +123,12 @@ final class LogReceiver
     {
         link = to;
         memberHistory = ofMember;
-        firstHistory = 0 == firstHistory ? ofMember : firstHistory;
+        log.assumeHistory(ofMember);
     }
 
     void onDisconnected()
     {
         link = null;
-        // The next member may belong to another cluster.
-        log.history(history());
         log.forget();
         snapshot.forget();
         loader = null;
@@ -176,8 +171,7 @@ final class LogReceiver
         try
         {
             listener.onOtherHistory(position());
-            log.history(0);
-            firstHistory = memberHistory;
+            log.history(memberHistory);
             nextIndex = 1;
             firstIndex = 0;
             isSnapshotDue = false;
@@ -237,12 +231,6 @@ final class LogReceiver
             }
             firstIndex = 0;
             link.onProgress();
-        }
-
-        @Override
-        public long seenIndex()
-        {
-            return Histories.seenIndex(nextIndex, 0);
         }
 
         @Override

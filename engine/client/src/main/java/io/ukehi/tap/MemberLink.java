@@ -173,12 +173,11 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link
         final long id,
         final SourceKind source,
         final long history,
-        final long seenIndex,
         final long position,
         final long credit,
         final DirectBuffer bytes)
     {
-        return transport.requests().subscribe(member, id, source, history, seenIndex, position, credit, bytes);
+        return transport.requests().subscribe(member, id, source, history, position, credit, bytes);
     }
 
     @Override

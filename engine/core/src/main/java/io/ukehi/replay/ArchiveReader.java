@@ -200,11 +200,13 @@ public final class ArchiveReader
         return identity ^ branches.idAt(index);
     }
 
-    /** Only the position's own cluster can have gone on without entries that the reader has got from it. */
+    /** Throws if the line has left the position's branch before the position. A restore has its own checks. */
     private void checkBranch()
     {
-        if (0 != from.history() && Long.MAX_VALUE == sharedIndex && branches.has(branchId) &&
-            branches.hasLeft(branchId, Histories.seenIndex(from.index(), from.number())))
+        final long end = 0 == from.history() ? Branches.NEVER_LEFT : branches.endOf(branchId);
+        // A topic's reader may have got the first messages of the entry at its index.
+        final boolean isPast = from.number() > 1 ? 0 == from.index() || from.index() >= end : from.index() > end;
+        if (Branches.UNKNOWN == end || Branches.NEVER_LEFT != end && end <= sharedIndex && isPast)
         {
             throw new OtherHistoryException(from);
         }

@@ -57,7 +57,6 @@ final class SettingsCheck
     private final NodeContext context;
     private final Settings settings;
     private final List<String> problems;
-    private boolean isDirectoryDefault;
 
     SettingsCheck(final NodeContext context)
     {
@@ -81,7 +80,7 @@ final class SettingsCheck
         if (problems.isEmpty())
         {
             checkExposure(context, problems);
-            checkLastingDirectory();
+            checkLastingDirectory(context, problems);
         }
         return problems;
     }
@@ -128,6 +127,7 @@ final class SettingsCheck
     {
         final List<String> problems = new ArrayList<>();
         checkExposure(context, problems);
+        checkLastingDirectory(context, problems);
         if (!problems.isEmpty())
         {
             throw new ConfigurationException(problems);
@@ -158,17 +158,18 @@ final class SettingsCheck
     }
 
     /** A member that serves other hosts is no experiment, so it must find its data again at its next start. */
-    private void checkLastingDirectory()
+    private static void checkLastingDirectory(final NodeContext context, final List<String> problems)
     {
         if (!isExposed(new InetSocketAddress(context.listen().host(), 0)))
         {
             return;
         }
         final Path directory = Path.of(context.dataDirectoryName()).toAbsolutePath();
-        if (isDirectoryDefault && !Files.exists(directory.resolve(IdentityFile.FILE_NAME)))
+        final boolean isRelative = !Path.of(context.dataDirectoryName()).isAbsolute();
+        if (isRelative && !Files.exists(directory.resolve(IdentityFile.FILE_NAME)))
         {
-            problems.add(DATA_DIR.property() + " is not set, and " + directory + " has no data. That default " +
-                "changes with the working directory, so a member at a network address must name its directory");
+            problems.add(DATA_DIR.property() + " is not set, or is relative, and " + directory + " has no data. That " +
+                "place changes with the working directory, so a member at a network address needs an absolute path");
         }
         final String fileSystem =
             Platform.fileSystemOf(Stream.iterate(directory, Path::getParent).filter(Files::exists).findFirst().get());
@@ -193,8 +194,7 @@ final class SettingsCheck
 
     private void concludeStorage()
     {
-        isDirectoryDefault = Strings.isEmpty(context.dataDirectoryName());
-        if (isDirectoryDefault)
+        if (Strings.isEmpty(context.dataDirectoryName()))
         {
             context.dataDirectoryName("ukehi-data" + File.separator + "node-" + context.memberId());
         }

@@ -7,9 +7,6 @@ package io.ukehi.internal.protocol;
  */
 public final class Histories
 {
-    /** Instead of the last index that a reader may have seen: its position has only a message's number. */
-    public static final long UNKNOWN_INDEX = -1;
-
     /** Every branch id has this bit, and no higher one. */
     private static final long BRANCH_BIT = 1L << 31;
 
@@ -27,20 +24,5 @@ public final class Histories
     public static boolean isOf(final long history, final long identity)
     {
         return history == identity || 0 != identity && 1 == Long.divideUnsigned(history ^ identity, BRANCH_BIT);
-    }
-
-    /**
-     * The last entry of which a reader may have got something.
-     *
-     * @param index  of its position.
-     * @param number of its position. A topic's reader may have got the first messages of the entry at the index.
-     */
-    public static long seenIndex(final long index, final long number)
-    {
-        if (number <= 1)
-        {
-            return Math.max(0, index - 1);
-        }
-        return 0 == index ? UNKNOWN_INDEX : index;
     }
 }

@@ -253,7 +253,11 @@ final class OldCopyCheck
             CoverageMark.COPIES_TAKE_A_TIMED_TERM.hit();
             final boolean isByClock = clockTerm >= least && clockTerm <= Terms.LAST_TIMED;
             timedTerm = isByClock ? clockTerm : lastTerm + Terms.SKIPPED;
-            state.cluster.onOnlyCopies(isByClock);
+            if (0 != state.identity())
+            {
+                // Otherwise the operator has just recovered the quorum, and has heard of the loss.
+                state.cluster.onOnlyCopies(isByClock);
+            }
         }
     }
 

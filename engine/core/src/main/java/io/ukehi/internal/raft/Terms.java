@@ -10,7 +10,7 @@ import io.ukehi.internal.observe.RestoreCount;
  * second, so that term is above all earlier ones. Such a procedure also <b>skips</b> terms, by which the log shows
  * where entries may be lost.
  * Many failed elections in a row look the same, and so does a member that is restored while the others already serve.
- * That is harmless, because it only makes the readers of the log cautious.
+ * That is harmless, because readers and sessions go on unless they have seen an entry that is lost.
  */
 public final class Terms
 {

@@ -1,6 +1,7 @@
 package io.ukehi.internal.replica;
 
 import io.ukehi.codecs.client.StreamCode;
+import io.ukehi.internal.statemachine.Branches;
 
 /**
  * Handles a subscriber whose position is not among the entries that this member has applied. Either the member is
@@ -20,14 +21,26 @@ final class EndCheck
         return !replica.isRecovering() && replica.snapshotLoadedPercent() < 0;
     }
 
+    boolean isAdmitted()
+    {
+        return isAdmitted;
+    }
+
+    /** As {@link Branches#endOf}, for the subscriber's history. */
+    static long endOfHistory(final Replica replica, final StreamSubscription subscription)
+    {
+        return 0 == subscription.history ?
+            Branches.NEVER_LEFT : replica.branches().endOf(subscription.history ^ replica.raft().clusterIdentity());
+    }
+
     /**
      * Whether the subscription may get data.
      *
-     * @param isBeyondEnd whether its position lies after all that the source has.
+     * @param highestPosition to which the subscriber can have come by entries that this member has applied.
      */
-    boolean admits(final Replica replica, final StreamSubscription subscription, final boolean isBeyondEnd)
+    boolean admits(final Replica replica, final StreamSubscription subscription, final long highestPosition)
     {
-        isAdmitted = isAdmitted || !isBeyondEnd && isOfThisLog(replica, subscription);
+        isAdmitted |= subscription.position() <= highestPosition;
         if (isAdmitted)
         {
             subscription.history = replica.history();
@@ -37,18 +50,6 @@ final class EndCheck
             refuseIfCurrent(replica, subscription);
         }
         return isAdmitted;
-    }
-
-    private static boolean isOfThisLog(final Replica replica, final StreamSubscription subscription)
-    {
-        if (0 == subscription.history)
-        {
-            return true;
-        }
-        // A stored position of a topic counts its own index as seen, although that entry may be yet to come.
-        final long id = subscription.history ^ replica.raft().clusterIdentity();
-        return subscription.seenIndex - 1 <= replica.appliedIndex() && replica.branches().has(id) &&
-            !replica.branches().hasLeft(id, subscription.seenIndex);
     }
 
     /** Ends the subscription, with a lower position, once the member has applied all that the client can have seen. */

@@ -103,7 +103,8 @@ public final class LogSource implements StreamSource
             subscription.position(applied + 1);
         }
         final long from = subscription.position();
-        if (!reader.end.admits(replica, subscription, from - 1 > applied))
+        if (!reader.end.admits(
+            replica, subscription, Math.min(applied + 1, EndCheck.endOfHistory(replica, subscription))))
         {
             return false;
         }

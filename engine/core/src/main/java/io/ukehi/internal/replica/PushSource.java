@@ -3,6 +3,7 @@ package io.ukehi.internal.replica;
 import io.ukehi.codecs.client.PushRecordEncoder;
 import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.internal.protocol.PushRequest;
+import io.ukehi.internal.statemachine.Branches;
 import io.ukehi.internal.statemachine.PushPacing;
 import io.ukehi.internal.statemachine.PushReader;
 import io.ukehi.internal.statemachine.PushSearch;
@@ -130,13 +131,9 @@ public final class PushSource implements StreamSource
                 wanted.pacedTerm = leadingTerm();
             }
         }
-        else
+        else if (!admits(subscription, wanted))
         {
-            final long last = TOPIC_AT_INDEX == wanted.kind ? replica.appliedIndex() : pushes.lastOfTopic(wanted.id);
-            if (!wanted.end.admits(replica, subscription, subscription.position() - 1 > last))
-            {
-                return false;
-            }
+            return false;
         }
         if (TOPIC_AT_INDEX == wanted.kind)
         {
@@ -154,6 +151,29 @@ public final class PushSource implements StreamSource
             return false;
         }
         return send(subscription, wanted, nowNs);
+    }
+
+    /** The reader of a topic may go on if it has got none of the numbers that were given after its history ended. */
+    private boolean admits(final StreamSubscription subscription, final Wanted wanted)
+    {
+        final long end = wanted.end.isAdmitted() ? Branches.NEVER_LEFT : EndCheck.endOfHistory(replica, subscription);
+        if (TOPIC_AT_INDEX == wanted.kind || Branches.UNKNOWN == end)
+        {
+            return wanted.end.admits(replica, subscription, Math.min(end, replica.appliedIndex() + 1));
+        }
+        if (Branches.NEVER_LEFT == end)
+        {
+            return wanted.end.admits(replica, subscription, pushes.lastOfTopic(wanted.id) + 1);
+        }
+        wanted.search = null == wanted.search ? new PushSearch(pushes, wanted.id, end) : wanted.search;
+        final int found = wanted.search.poll();
+        if (PushSearch.LATER == found)
+        {
+            subscription.holdUp();
+            return false;
+        }
+        // If the first message after the branch is gone, its number is unknown.
+        return wanted.end.admits(replica, subscription, PushSearch.FOUND == found ? wanted.search.number() : 1);
     }
 
     /**

@@ -31,8 +31,6 @@ final class StreamSubscription
     long sentBytes;
     /** The history of the client's position. Each message tells it, so a source can give the client a later one. */
     long history;
-    /** The last entry of which the client may have got something before it subscribed. */
-    long seenIndex;
 
     /** Whether the client has sent a request since the last cycle. */
     boolean isJustAsked;

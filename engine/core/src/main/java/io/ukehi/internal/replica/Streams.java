@@ -73,7 +73,6 @@ public final class Streams
         final long id,
         final SourceKind kind,
         final long history,
-        final long seenIndex,
         final long position,
         final long credit,
         final DirectBuffer buffer,
@@ -109,7 +108,6 @@ public final class Streams
             final StreamSubscription subscription =
                 new StreamSubscription(sink, pool, sources.get(kind), clientId, id, position);
             subscription.history = history;
-            subscription.seenIndex = seenIndex;
             subscription.grant(credit);
             if (slowClients.contains(clientId))
             {

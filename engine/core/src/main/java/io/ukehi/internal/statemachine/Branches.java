@@ -16,6 +16,11 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class Branches
 {
+    public static final long NEVER_LEFT = Long.MAX_VALUE;
+
+    /** The end of a branch that this log has not had, or not yet. It lies before every position. */
+    public static final long UNKNOWN = -1;
+
     /** Most branches that are kept. A reader that has missed more of them is told of another history. */
     private static final int LIMIT = 64;
 
@@ -54,21 +59,25 @@ public final class Branches
         return place < 0 ? 0 : ids.getLong(place);
     }
 
-    /** Whether this log has had the branch with an id. */
-    public boolean has(final long id)
+    /**
+     * The first entry that no longer lies on the branch with an id.
+     *
+     * @return {@link #NEVER_LEFT} for the newest branch, or {@link #UNKNOWN}.
+     */
+    public long endOf(final long id)
     {
-        return 0 == id ? ids.size() < LIMIT : ids.containsLong(id);
+        if (0 == id ? LIMIT == ids.size() : !ids.containsLong(id))
+        {
+            return UNKNOWN;
+        }
+        final int next = ids.indexOf(id) + 1;
+        return next < ids.size() ? indexes.getLong(next) : NEVER_LEFT;
     }
 
-    /**
-     * Whether this log has left a branch which it {@link #has} before an entry that a reader has seen on that branch.
-     *
-     * @param seenIndex as {@link Histories#seenIndex} returns it.
-     */
-    public boolean hasLeft(final long id, final long seenIndex)
+    /** The first entry of the newest branch; 0 if there is none. */
+    public long newestIndex()
     {
-        final int next = ids.indexOf(id) + 1;
-        return next < ids.size() && (Histories.UNKNOWN_INDEX == seenIndex || seenIndex >= indexes.getLong(next));
+        return ids.isEmpty() ? 0 : indexes.getLong(ids.size() - 1);
     }
 
     /** The content of a snapshot's record: the index and the id of each branch. It is empty if there is none. */

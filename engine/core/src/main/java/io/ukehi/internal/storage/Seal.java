@@ -10,6 +10,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributeView;
 import java.nio.file.attribute.FileTime;
+import org.agrona.IoUtil;
 
 /**
  * Shows that an older copy was put back into a data directory. The file {@code seal} holds its own inode and time of
@@ -65,7 +66,11 @@ public final class Seal
         }
         catch (final IOException ignored)
         {
-            // A member on a full disk must go on. The old seal still shows the copies from before it.
+            // A member on a full disk must go on. A whole seal still shows the copies from before it.
+            if (isBroken())
+            {
+                IoUtil.delete(path.toFile(), true);
+            }
         }
     }
 }

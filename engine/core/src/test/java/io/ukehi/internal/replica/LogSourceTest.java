@@ -64,7 +64,7 @@ class LogSourceTest extends ReplicaHarness implements StreamSink
     {
         streams = new Streams(this, new BufferPool(Long.MAX_VALUE))
             .source(SourceKind.LOG, new LogSource(replica, new ReadRate(1_000_000)));
-        streams.onSubscribe(1, 1, SourceKind.LOG, 0, 0, from, 1_000_000, NOTHING, 0, 0);
+        streams.onSubscribe(1, 1, SourceKind.LOG, 0, from, 1_000_000, NOTHING, 0, 0);
     }
 
     private void send()
@@ -119,7 +119,7 @@ class LogSourceTest extends ReplicaHarness implements StreamSink
         lead(1);
         streams = new Streams(this, new BufferPool(Long.MAX_VALUE))
             .source(SourceKind.LOG, new LogSource(replica, new ReadRate(1)));
-        streams.onSubscribe(1, 1, SourceKind.LOG, 0, 0, 1, Long.MAX_VALUE, NOTHING, 0, 0);
+        streams.onSubscribe(1, 1, SourceKind.LOG, 0, 1, Long.MAX_VALUE, NOTHING, 0, 0);
         for (int i = 0; i < 100; i++)
         {
             send();

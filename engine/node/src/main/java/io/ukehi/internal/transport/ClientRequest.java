@@ -97,7 +97,6 @@ public final class ClientRequest
     /** Bytes that the subscription may have sent; -1 to end it. */
     public long credit;
     public long history;
-    public long seenIndex;
     public AdminOperation operation;
     /** Member to which the operation applies, if any. */
     public int targetId;

@@ -22,7 +22,7 @@ class ClientFrontendClusterTest extends FrontendTest
     @Test
     void shouldTellTheIdentityOfTheClusterWhenAClientConnectsOrAsksForTheStatus()
     {
-        harness.frontend.onCluster(IDENTITY, IDENTITY, 0, 0);
+        harness.frontend.onCluster(IDENTITY, 0, 0);
         final ClientProbe probe = harness.probe(5, true);
         probe.connectOf(1, 3);
         shouldHear(probe, "connected 1 OK node 2 leader 2 term 3 of abcdef");
@@ -36,9 +36,9 @@ class ClientFrontendClusterTest extends FrontendTest
         final ClientProbe probe = harness.probe(5, false);
         probe.connectOf(1, 3);
         shouldHear(probe, "connected 1 OK node 2 leader 2 term 3");
-        harness.frontend.onCluster(IDENTITY, IDENTITY, 0, 0);
+        harness.frontend.onCluster(IDENTITY, 0, 0);
         shouldHear(probe, "redirect 2 term 3 of abcdef");
-        harness.frontend.onCluster(IDENTITY, IDENTITY, 0, 0);
+        harness.frontend.onCluster(IDENTITY, 0, 0);
         probe.keepAlive();
         shouldHear(probe, "keep alive");
     }
@@ -46,7 +46,7 @@ class ClientFrontendClusterTest extends FrontendTest
     @Test
     void shouldAskAClientToComeAgainWhenItNamesMoreMembersThanWouldBeginACluster()
     {
-        harness.frontend.onCluster(0, 0, 0, 1);
+        harness.frontend.onCluster(0, 0, 1);
         final ClientProbe probe = harness.probe(5, true);
         probe.connectOf(1, 3);
         shouldHear(probe, "connected 1 NOT_BEGUN node 2 leader -1 term 3");
@@ -62,14 +62,14 @@ class ClientFrontendClusterTest extends FrontendTest
         harness.frontend.onLeader(4, NODE_ID, true, false);
         shouldHear(probe, "redirect -1 term 4");
         shouldHear(ofOne, "redirect 2 term 4");
-        harness.frontend.onCluster(IDENTITY, IDENTITY, 0, 0);
+        harness.frontend.onCluster(IDENTITY, 0, 0);
         shouldHear(probe, "redirect 2 term 4 of abcdef");
     }
 
     @Test
     void shouldLetNothingReachTheNodeWhenAClientDoesNotWait()
     {
-        harness.frontend.onCluster(0, 0, 0, 1);
+        harness.frontend.onCluster(0, 0, 1);
         final ClientProbe probe = harness.probe(5, true);
         probe.connectOf(1, 3);
         shouldHear(probe, "connected 1 NOT_BEGUN node 2 leader -1 term 3");

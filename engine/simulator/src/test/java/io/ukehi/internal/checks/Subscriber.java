@@ -30,7 +30,7 @@ final class Subscriber implements StreamSink
         final UnsafeBuffer wanted = new UnsafeBuffer(new byte[16]);
         wanted.putInt(0, KIND_TOPIC, LITTLE_ENDIAN);
         wanted.putLong(Long.BYTES, Build.TOPIC, LITTLE_ENDIAN);
-        streams.onSubscribe(1, 1, kind, 0, 0, 1, 1 << 30, wanted, 0, SourceKind.LOG == kind ? 0 : wanted.capacity());
+        streams.onSubscribe(1, 1, kind, 0, 1, 1 << 30, wanted, 0, SourceKind.LOG == kind ? 0 : wanted.capacity());
     }
 
     @Override

@@ -54,11 +54,11 @@ abstract class PushStreamHarness extends PushHarness implements StreamSink
     };
 
     boolean subscribe(
-        final long subscriptionId, final SourceKind source, final long history, final long seenIndex,
+        final long subscriptionId, final SourceKind source, final long history,
         final long position, final long credit, final DirectBuffer bytes)
     {
         streams.onSubscribe(
-            clientId, subscriptionId, source, history, seenIndex, position, credit, bytes, 0, bytes.capacity());
+            clientId, subscriptionId, source, history, position, credit, bytes, 0, bytes.capacity());
         return true;
     }
 

@@ -164,9 +164,9 @@ class PushStreamTest extends PushStreamHarness
         client.toTopic(
             TOPIC, new Position(0, 0, 1), 0, new byte[0], (number, index, buffer, offset, length) -> heard.add("m"));
         exchangeAll();
-        assertEquals(1, failures.size());
-        assertEquals(1, ((MessagesMissedException)failures.getFirst()).fromNumber());
-        assertEquals(50 - ((MessagesMissedException)failures.getFirst()).toNumber(), heard.size());
+        assertTrue(failures.size() > 1, "the subscription stays before the gap");
+        failures.forEach(failure -> assertEquals(1, ((MessagesMissedException)failure).fromNumber()));
+        assertEquals(List.of(), heard);
     }
 
     @Test
@@ -236,11 +236,11 @@ class PushStreamTest extends PushStreamHarness
                 return true;
             }
         }, new BufferPool(Long.MAX_VALUE)).source(SourceKind.PUSH, new PushSource(replica));
-        refusing.onSubscribe(1, 1, SourceKind.PUSH, 0, 0, 0, 100, bytes, 0, 15);
-        refusing.onSubscribe(1, 2, SourceKind.PUSH, 0, 0, 0, 100, bytes, 0, 20);
+        refusing.onSubscribe(1, 1, SourceKind.PUSH, 0, 0, 100, bytes, 0, 15);
+        refusing.onSubscribe(1, 2, SourceKind.PUSH, 0, 0, 100, bytes, 0, 20);
         bytes.putInt(0, 2);
         bytes.putInt(4, -1);
-        refusing.onSubscribe(1, 3, SourceKind.PUSH, 0, 0, 0, 100, bytes, 0, 20);
+        refusing.onSubscribe(1, 3, SourceKind.PUSH, 0, 0, 100, bytes, 0, 20);
         assertEquals("UNSUPPORTED UNSUPPORTED UNSUPPORTED ", codes.toString());
     }
 
@@ -285,10 +285,10 @@ class PushStreamTest extends PushStreamHarness
         wanted.putInt(0, 2);
         wanted.putLong(8, TOPIC);
         send("x".repeat(900));
-        subscribe(1, SourceKind.PUSH, 0, 0, 1, 500, wanted);
+        subscribe(1, SourceKind.PUSH, 0, 1, 500, wanted);
         streams.doWork(nowNs);
         replica.pushes().load();
-        subscribe(1, SourceKind.PUSH, 0, 0, 1, 5000, wanted);
+        subscribe(1, SourceKind.PUSH, 0, 1, 5000, wanted);
         assertDoesNotThrow(() -> streams.doWork(nowNs));
     }
 
@@ -303,13 +303,20 @@ class PushStreamTest extends PushStreamHarness
     }
 
     @Test
-    void shouldDeliverTheOtherMessagesWhateverAListenerThrows()
+    void shouldDeliverAMessageAgainWhateverItsListenerHasThrown()
     {
         publish("a", "b", "c");
-        client.toTopic(TOPIC, new Position(0, 0, 1), 0, new byte[0],
-            (number, index, buffer, offset, length) -> LangUtil.rethrowUnchecked(new Throwable("at " + number)));
+        client.toTopic(TOPIC, new Position(0, 0, 1), 0, new byte[0], (number, index, buffer, offset, length) ->
+        {
+            if (2 == number && failures.isEmpty())
+            {
+                LangUtil.rethrowUnchecked(new Throwable("at " + number));
+            }
+            listener.onMessage(number, index, buffer, offset, length);
+        });
         exchangeAll();
-        assertEquals(List.of("at 1", "at 2", "at 3"), failures.stream().map(Throwable::getMessage).toList());
+        assertEquals(List.of("at 2"), failures.stream().map(Throwable::getMessage).toList());
+        assertEquals(List.of("1a", "2b", "3c"), heard);
     }
 
     @Test

@@ -189,7 +189,7 @@ class ReplicaSnapshotTest
         final LongConsumer subscribe = clientId ->
         {
             final int credit = isConnectionFull ? 1 : 0;
-            streams.onSubscribe(clientId, 1, SourceKind.SNAPSHOT, 0, 0, 0, credit, new UnsafeBuffer(), 0, 0);
+            streams.onSubscribe(clientId, 1, SourceKind.SNAPSHOT, 0, 0, credit, new UnsafeBuffer(), 0, 0);
             streams.doWork(nowNs);
         };
         LongStream.rangeClosed(1, BackupStream.LIMIT + 1).forEach(subscribe);

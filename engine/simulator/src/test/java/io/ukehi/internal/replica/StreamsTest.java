@@ -129,12 +129,12 @@ class StreamsTest
 
         @Override
         public boolean send(
-            final long subscriptionId, final SourceKind source, final long history, final long seenIndex,
+            final long subscriptionId, final SourceKind source, final long history,
             final long position, final long credit, final DirectBuffer bytes)
         {
             requests++;
             streams.onSubscribe(
-                CLIENT, subscriptionId, source, history, seenIndex, position, credit, bytes, 0, bytes.capacity());
+                CLIENT, subscriptionId, source, history, position, credit, bytes, 0, bytes.capacity());
             return true;
         }
 
@@ -327,18 +327,18 @@ class StreamsTest
     void shouldRefuseWhatItDoesNotKnowAndMoreThanItMayHave()
     {
         final UnsafeBuffer bytes = new UnsafeBuffer(new byte[3]);
-        streams.onSubscribe(CLIENT, 1, null, 0, 0, 1, 100, bytes, 0, 0);
-        streams.onSubscribe(CLIENT, 2, SourceKind.LOG, 0, 0, 1, 100, bytes, 0, 3);
-        streams.onSubscribe(CLIENT, 3, SourceKind.LOG, 0, 0, -1, 100, bytes, 0, 0);
+        streams.onSubscribe(CLIENT, 1, null, 0, 1, 100, bytes, 0, 0);
+        streams.onSubscribe(CLIENT, 2, SourceKind.LOG, 0, 1, 100, bytes, 0, 3);
+        streams.onSubscribe(CLIENT, 3, SourceKind.LOG, 0, -1, 100, bytes, 0, 0);
         assertEquals(List.of("5 1 UNSUPPORTED 0", "5 2 UNSUPPORTED 0", "5 3 UNKNOWN 0"), link.refusals);
         link.refusals.clear();
         for (int i = 0; i <= Streams.CLIENT_LIMIT; i++)
         {
-            streams.onSubscribe(CLIENT, 10 + i, SourceKind.LOG, 0, 0, 1, 100, bytes, 0, 0);
+            streams.onSubscribe(CLIENT, 10 + i, SourceKind.LOG, 0, 1, 100, bytes, 0, 0);
         }
         assertEquals(List.of("5 26 TOO_MANY 0"), link.refusals);
-        streams.onSubscribe(CLIENT, 10, SourceKind.LOG, 0, 0, -1, -1, bytes, 0, 0);
-        streams.onSubscribe(CLIENT, 26, SourceKind.LOG, 0, 0, 1, 100, bytes, 0, 0);
+        streams.onSubscribe(CLIENT, 10, SourceKind.LOG, 0, -1, -1, bytes, 0, 0);
+        streams.onSubscribe(CLIENT, 26, SourceKind.LOG, 0, 1, 100, bytes, 0, 0);
         assertEquals(Streams.CLIENT_LIMIT, streams.count());
         assertEquals(1, link.refusals.size());
         streams.onClosed(CLIENT);
@@ -373,12 +373,12 @@ class StreamsTest
     {
         for (int id = 1; id <= Streams.CLIENT_LIMIT; id++)
         {
-            streams.onSubscribe(CLIENT, id, SourceKind.LOG, 0, 0, 1, 100, new UnsafeBuffer(), 0, 0);
+            streams.onSubscribe(CLIENT, id, SourceKind.LOG, 0, 1, 100, new UnsafeBuffer(), 0, 0);
         }
         streams.doWork(0);
         streams.doWork(TimeUnit.MILLISECONDS.toNanos(silenceMs));
-        streams.onSubscribe(CLIENT, 1, SourceKind.LOG, 0, 0, 1, 100, new UnsafeBuffer(), 0, 0);
-        streams.onSubscribe(CLIENT, 99, SourceKind.LOG, 0, 0, 1, 100, new UnsafeBuffer(), 0, 0);
+        streams.onSubscribe(CLIENT, 1, SourceKind.LOG, 0, 1, 100, new UnsafeBuffer(), 0, 0);
+        streams.onSubscribe(CLIENT, 99, SourceKind.LOG, 0, 1, 100, new UnsafeBuffer(), 0, 0);
         return link.refusals;
     }
 
@@ -387,16 +387,16 @@ class StreamsTest
     {
         for (int i = 0; i < Streams.LIMIT; i++)
         {
-            streams.onSubscribe(i, 1, SourceKind.LOG, 0, 0, 1, 100, new UnsafeBuffer(), 0, 0);
+            streams.onSubscribe(i, 1, SourceKind.LOG, 0, 1, 100, new UnsafeBuffer(), 0, 0);
         }
         assertEquals(Streams.LIMIT, streams.count());
         for (int id = 1; id <= Streams.FIRST_OF_CLIENT + 1; id++)
         {
-            streams.onSubscribe(9_999, id, SourceKind.LOG, 0, 0, 1, 100, new UnsafeBuffer(), 0, 0);
+            streams.onSubscribe(9_999, id, SourceKind.LOG, 0, 1, 100, new UnsafeBuffer(), 0, 0);
         }
         assertEquals(List.of("9999 3 TOO_MANY 0"), link.refusals, "every client may have its first two");
         link.isConnected = false;
-        streams.onSubscribe(9_999, 3, SourceKind.LOG, 0, 0, 1, 100, new UnsafeBuffer(), 0, 0);
+        streams.onSubscribe(9_999, 3, SourceKind.LOG, 0, 1, 100, new UnsafeBuffer(), 0, 0);
         assertEquals(1, streams.count());
         cycle();
         assertEquals(0, streams.count());
@@ -427,13 +427,13 @@ class StreamsTest
         {
             // Six clients take one byte each, and subscribe again when the node has ended their subscription.
             LongStream.rangeClosed(1, 6).forEach(
-                id -> streams.onSubscribe(id, 1, SourceKind.LOG, 0, 0, 1, 1, piece, 0, 0));
+                id -> streams.onSubscribe(id, 1, SourceKind.LOG, 0, 1, 1, piece, 0, 0));
             nowNs += 100_000_000L;
             cycle();
         }
 
         link.bytes = 0;
-        streams.onSubscribe(99, 1, SourceKind.LOG, 0, 0, 1, piece.capacity(), piece, 0, 0);
+        streams.onSubscribe(99, 1, SourceKind.LOG, 0, 1, piece.capacity(), piece, 0, 0);
         IntStream.range(0, 10).forEach(i -> cycle());
         assertTrue(link.bytes >= piece.capacity(), link.bytes + " bytes");
     }

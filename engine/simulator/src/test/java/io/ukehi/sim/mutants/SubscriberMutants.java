@@ -31,7 +31,7 @@ final class SubscriberMutants
             new Mutant("a reader's log may be of any history", 64, "tap/LogReceiver",
                 "log.history(from.history());", ""),
             new Mutant("a reader's index may be beyond the end of the log", 64, "internal/replica/LogSource",
-                "subscription, from - 1 > applied)", "subscription, false)"),
+                "Math.min(applied + 1, EndCheck", "Math.min(Long.MAX_VALUE, EndCheck"),
             new Mutant("a reader's exception makes it skip a command", 64, "tap/LogReceiver",
                 "nextIndex = records.index();", "nextIndex = records.index() + 1;"),
             new Mutant("a reader's half snapshot is followed by commands", 64, "tap/LogReceiver",

@@ -118,7 +118,6 @@ public final class RequestPublisher
         final long subscriptionId,
         final SourceKind source,
         final long history,
-        final long seenIndex,
         final long position,
         final long credit,
         final DirectBuffer bytes)
@@ -128,7 +127,6 @@ public final class RequestPublisher
             .position(position)
             .credit(credit)
             .history(history)
-            .seenIndex(seenIndex)
             .source(source);
         buffer.putBytes(subscribe.limit(), bytes, 0, bytes.capacity());
         return send(to, subscribe.limit() + bytes.capacity()) > 0;

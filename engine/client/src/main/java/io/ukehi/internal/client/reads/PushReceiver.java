@@ -5,7 +5,6 @@ import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.codecs.client.StreamDataDecoder;
 import io.ukehi.internal.client.Turns;
-import io.ukehi.internal.protocol.Histories;
 import io.ukehi.push.Position;
 import io.ukehi.push.PushListener;
 import io.ukehi.push.PushSubscription;
@@ -37,8 +36,6 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
 
     /** Why members give the client no keys, a line each; empty or null if there is nothing to tell. */
     Supplier<String> noLeaderText = () -> "";
-    /** The history that the first leader has announced. The position has it until it has one of its own. */
-    long firstHistory;
     private final PushListener listener;
     private final Consumer<Throwable> failures;
     private final Turns turns;
@@ -51,7 +48,10 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
     /** The parts of {@link #position()}. The index is 0 until it is known, and always for a session. */
     private long nextIndex;
     private long next;
-    private long seenIndex;
+    /** The history to which that index belongs. After a branch, the index may lie among lost entries. */
+    private long indexHistory;
+    /** The entry that has sent the last message. */
+    private long lastIndex;
     private final boolean isProgressWanted;
     /** The index from which on messages are wanted, while their first number is not known; then 0. */
     private long sinceIndex;
@@ -93,11 +93,11 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
         isOfSession = SESSION == kind;
         nextIndex = from.index();
         next = from.number();
-        seenIndex = Histories.seenIndex(nextIndex, next);
         sinceIndex = 0 == next ? nextIndex : 0;
         isProgressWanted = 0 != nextIndex;
         receiver = new StreamReceiver(SourceKind.PUSH, (long)ordinal << Integer.SIZE, WINDOW_LENGTH, intervalNs, this);
         receiver.history(from.history());
+        indexHistory = from.history();
         source = new UnsafeBuffer(new byte[FILTER_FIELD + filter.length]);
         source.putInt(FILTER_OFFSET_FIELD, filterOffset, LITTLE_ENDIAN);
         source.putLong(ID_FIELD, id, LITTLE_ENDIAN);
@@ -123,20 +123,16 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
     int doWork(final long newConnects, final long newSessionId, final long ofLeader, final long now)
     {
         nowNs = now;
-        firstHistory = 0 == firstHistory ? ofLeader : firstHistory;
+        assumeHistory(ofLeader);
         if (isOfSession && newSessionId != sessionId)
         {
             // The messages of another session begin with 1.
             sessionId = newSessionId;
             source.putLong(ID_FIELD, sessionId, LITTLE_ENDIAN);
             next = 1;
+            lastIndex = 0;
             connects = 0;
             receiver.end();
-        }
-        if (0 != connects && newConnects != connects)
-        {
-            // The next leader may belong to another cluster.
-            receiver.history(history());
         }
         if (0 == newConnects || (isOfSession ? 0 == sessionId : 0 == ofLeader && 0 != history()))
         {
@@ -184,7 +180,6 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
             if (0 == record.number())
             {
                 completeBefore = record.index();
-                seenIndex = Math.max(seenIndex, record.index() - 1);
                 passTo(record.index());
             }
             else if (record.number() >= next)
@@ -193,22 +188,30 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
                 final boolean isLastOfEntry = end - at >= PushRecordDecoder.BLOCK_LENGTH &&
                     buffer.getLong(at + PushRecordDecoder.indexEncodingOffset(), LITTLE_ENDIAN) > record.index();
                 passTo(isLastOfEntry && isProgressWanted ? record.index() + 1 : record.index());
-                seenIndex = Math.max(seenIndex, record.index());
+                lastIndex = record.index();
                 next = record.number() + 1;
                 deliver(buffer, messageOffset, messageLength);
             }
         }
     }
 
-    @Override
-    public long seenIndex()
+    /** As {@link StreamReceiver#assumeHistory}. */
+    void assumeHistory(final long announced)
     {
-        return seenIndex;
+        receiver.assumeHistory(announced);
+        indexHistory = 0 == indexHistory ? history() : indexHistory;
+    }
+
+    long lastIndex()
+    {
+        return lastIndex;
     }
 
     private void passTo(final long index)
     {
-        nextIndex = isOfSession ? 0 : Math.max(nextIndex, index);
+        final boolean isOfThisHistory = 0 == indexHistory || history() == indexHistory;
+        nextIndex = isOfSession ? 0 : isOfThisHistory ? Math.max(nextIndex, index) : index;
+        indexHistory = history();
     }
 
     private void deliver(final DirectBuffer buffer, final int offset, final int length)
@@ -361,7 +364,7 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
     /** That of {@link #position()}, without an allocation. */
     public long history()
     {
-        return 0 == receiver.history() ? firstHistory : receiver.history();
+        return receiver.history();
     }
 
     /** While it is paused, the receiver grants no further credit. Messages that are in flight still arrive. */

@@ -61,13 +61,19 @@ public final class PushSubscriptions
         return null == ofSession || ofSession.isClosed() || ofSession.nextNumber() > number;
     }
 
+    /** The entry that has sent the last message to the session; 0 if none has arrived. */
+    public long lastIndexOfSession()
+    {
+        return null == ofSession ? 0 : ofSession.lastIndex();
+    }
+
     /** Receives the messages of a topic; see {@link PushReceiver}. */
     public PushReceiver toTopic(
         final long topic, final Position from, final int filterOffset, final byte[] filter, final PushListener listener)
     {
         final PushReceiver receiver = add(PushRequest.TOPIC, topic, from, filterOffset, filter, listener);
         // A program may store the position before it polls.
-        receiver.firstHistory = history;
+        receiver.assumeHistory(history);
         return receiver;
     }
 

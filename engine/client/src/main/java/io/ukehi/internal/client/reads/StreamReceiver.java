@@ -3,7 +3,6 @@ package io.ukehi.internal.client.reads;
 import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.codecs.client.StreamDataDecoder;
-import io.ukehi.internal.protocol.Histories;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -39,13 +38,7 @@ public final class StreamReceiver
          * @return false if that is not possible now.
          */
         boolean send(
-            long subscriptionId,
-            SourceKind source,
-            long history,
-            long seenIndex,
-            long position,
-            long credit,
-            DirectBuffer bytes);
+            long subscriptionId, SourceKind source, long history, long position, long credit, DirectBuffer bytes);
     }
 
     /** Handles what arrives. */
@@ -53,12 +46,6 @@ public final class StreamReceiver
     {
         /** A complete piece of data, and the position after it. */
         void onData(long position, DirectBuffer buffer, int offset, int length);
-
-        /** The last entry of which the handler may have got something: see {@link Histories#seenIndex}. */
-        default long seenIndex()
-        {
-            return 0;
-        }
 
         /** Something was lost, and the receiver has subscribed again from the last position. */
         default void onAgain()
@@ -146,7 +133,7 @@ public final class StreamReceiver
     {
         if (null != member)
         {
-            member.send(id, source, 0, 0, SAME_POSITION, NO_MORE, NOTHING);
+            member.send(id, source, 0, SAME_POSITION, NO_MORE, NOTHING);
             member = null;
         }
     }
@@ -179,6 +166,12 @@ public final class StreamReceiver
     public long history()
     {
         return history;
+    }
+
+    /** Gives a position that names no history the one that a member has announced, which may be 0. */
+    public void assumeHistory(final long announced)
+    {
+        history = 0 == history ? announced : history;
     }
 
     /** Sets the history for the next subscription. */
@@ -214,8 +207,8 @@ public final class StreamReceiver
     {
         final long credit = isPaused ? granted : received + windowLength;
         final boolean isSent = isAnswered ?
-            member.send(id, source, 0, 0, SAME_POSITION, credit, NOTHING) :
-            member.send(id, source, history, handler.seenIndex(), position, credit, sourceBytes);
+            member.send(id, source, 0, SAME_POSITION, credit, NOTHING) :
+            member.send(id, source, history, position, credit, sourceBytes);
         if (!isSent)
         {
             return 0;

@@ -30,7 +30,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *   <li>no cluster begins while a listed member is silent;</li>
  *   <li>a running client follows only its own cluster, or one that was restored from it;</li>
  *   <li>the fencing tokens and unique ids in its replies rise, also after only copies were left;</li>
- *   <li>a reader is told before it gets another history, and a reader of the log only if it has got one;</li>
+ *   <li>a reader is told before it gets another history, and a move disturbs no reader and no session;</li>
  *   <li>a copy of a minority loses no acknowledged command, however it was put back.</li>
  * </ul>
  */
@@ -229,14 +229,21 @@ public final class Successions extends SteppedCluster<SuccessionMember>
     private void move()
     {
         catchUp();
-        final int toldCount = readers.getFirst().toldCount;
+        final int toldCount = toldCount();
+        final long sessionId = client.sessionId();
         readers.forEach(reader -> reader.run(random.nextBoolean()));
         stopAll();
         say("all directories move");
         members.forEach(this::markAsCopy);
         serve();
         catchUp();
-        check(toldCount == readers.getFirst().toldCount, "a move disturbs no reader of the log", readers.getFirst());
+        check(toldCount == toldCount(), "a move disturbs no reader", readers);
+        check(0 == sessionId || sessionId == client.sessionId(), "a move ends no session", sessionId);
+    }
+
+    private int toldCount()
+    {
+        return readers.stream().mapToInt(reader -> reader.toldCount).sum();
     }
 
     /** The operator may find that the first restore was not good enough. */
