@@ -335,7 +335,7 @@ class StoreCommandsTest
         assertEquals(0, run("put", "ttl-short", "1", "--ttl", "1ms"));
         Await.await(120, () -> 0 != run("get", "ttl-short"));
         assertEquals(0, run("export", "ttl-"));
-        assertEquals("", printed(), "an import would make it stay");
+        assertTrue(printed().matches("\\{\"key\":\"ttl-long\",\"value\":\"1\",\"ttlMs\":3\\d{6}}\n"), printed());
         assertEquals(0, run("put", "ttl-long", "2"));
         assertEquals(0, run("get", "ttl-long", "--ttl"));
         assertEquals("never\n", printed());
