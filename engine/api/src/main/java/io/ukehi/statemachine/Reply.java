@@ -18,7 +18,7 @@ public interface Reply
      * Returns a buffer in which you write the reply in place, from offset 0.
      *
      * @param capacity the greatest number of bytes that you will write.
-     * @return a buffer of at least this capacity, with undefined content.
+     * @return a buffer of at least this capacity, without any byte of an earlier reply.
      * @throws IllegalArgumentException if the capacity exceeds the maximum length of a reply.
      */
     MutableDirectBuffer buffer(int capacity);
