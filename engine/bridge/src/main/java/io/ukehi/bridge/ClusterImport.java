@@ -177,7 +177,7 @@ public final class ClusterImport
             records.flush(target);
             final SnapshotHold written = target.finish(state.timeNs, state.digest());
             BackupFile.store(backup, 1, group -> new BackupSource(
-                name -> Files.newInputStream(scratch.resolve("snapshot").resolve(name)), written));
+                name -> Files.newInputStream(scratch.resolve("snapshot").resolve(name)), written), kept -> {});
         }
         return new Summary(Instant.EPOCH.plusNanos(state.timeNs), state.position, stateLength, state.sessions.size(),
             state.importedTimers.size(), state.ownMessages.count(), discardedBytes);

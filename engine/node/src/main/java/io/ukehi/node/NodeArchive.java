@@ -57,7 +57,8 @@ final class NodeArchive implements AutoCloseable
         errors = errorLog;
         final Archiver archiver = new Archiver(
             member,
-            new FileArchive(Path.of(context.archiveDirectoryName()).toAbsolutePath()),
+            new FileArchive(Path.of(context.archiveDirectoryName()).toAbsolutePath(),
+                Path.of(context.dataDirectoryName(), FileArchive.BEGUN_FILE)),
             new ArchivePolicy(context.archiveRetentionNs(), context.archiveLength(), context.archiveBacklog(),
                 ArchivePolicy.FILE_LENGTH_DEFAULT),
             link, error ->

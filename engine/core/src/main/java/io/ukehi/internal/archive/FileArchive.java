@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -16,6 +17,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -24,12 +26,23 @@ import org.agrona.CloseHelper;
 /**
  * An archive in a file system. Only the owner can read the files and directories that this creates, unless the operator
  * has given the archive's directory the setgid bit. Its group can then read them too.
+ *
+ * @param begun the file in which a member notes the directory that it archives to; null for a reader. A missing mount
+ *              looks like an empty archive, so the member creates no directory a second time.
  */
-public record FileArchive(Path root) implements ArchiveDirectory
+public record FileArchive(Path root, Path begun) implements ArchiveDirectory
 {
+    /** The name of that file in the data directory. */
+    public static final String BEGUN_FILE = "archived";
+
     /** One fsync at the end of a long file would hold back the log's files. */
     private static final long MAX_UNSYNCED_LENGTH = 32 * 1024 * 1024;
     private static final int SETGID = 0b010_000_000_000;
+
+    public FileArchive(final Path root)
+    {
+        this(root, null);
+    }
 
     @Override
     public List<String> list(final String directory) throws IOException
@@ -52,7 +65,28 @@ public record FileArchive(Path root) implements ArchiveDirectory
     @Override
     public void create(final String directory) throws IOException
     {
-        create(toChange(directory).toAbsolutePath());
+        final Path path = toChange(directory).toAbsolutePath();
+        final byte[] note = path.toString().getBytes(StandardCharsets.UTF_8);
+        if (null == begun || !Files.exists(begun) || !Arrays.equals(note, Files.readAllBytes(begun)))
+        {
+            create(path);
+            note(note);
+        }
+    }
+
+    private void note(final byte[] note)
+    {
+        try
+        {
+            if (null != begun)
+            {
+                Files.write(begun, note);
+            }
+        }
+        catch (final IOException ignored)
+        {
+            // A member whose disk is full needs its archive most.
+        }
     }
 
     /** A user who has planted the archive's directory could direct a write or a deletion at other files. */

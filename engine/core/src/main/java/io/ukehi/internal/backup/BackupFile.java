@@ -1,6 +1,8 @@
 package io.ukehi.internal.backup;
 
 import io.ukehi.internal.os.OutputFile;
+import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.raft.Terms;
 import io.ukehi.internal.snapshot.BackupReader;
 import io.ukehi.internal.snapshot.BackupSource;
 import io.ukehi.internal.snapshot.SnapshotException;
@@ -15,10 +17,13 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.zip.GZIPInputStream;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The file of a backup. For one group, the file holds exactly what its member sends ({@link BackupSource}). For several
@@ -64,9 +69,13 @@ public final class BackupFile
         }
     }
 
-    /** Stores the backups of groups, and returns their manifests. {@link OutputFile} has the rules for the name. */
-    public static List<SnapshotManifest> store(final Path file, final int count, final Source source)
-        throws IOException
+    /**
+     * Stores the backups of groups, and returns their manifests. {@link OutputFile} has the rules for the name.
+     *
+     * @param onKept gets the new name of an earlier backup that stays, because it has data that the new one lacks.
+     */
+    public static List<SnapshotManifest> store(
+        final Path file, final int count, final Source source, final Consumer<Path> onKept) throws IOException
     {
         final List<SnapshotManifest> manifests = new ArrayList<>();
         OutputFile.write(file, OutputFile.Access.PRIVATE, out ->
@@ -81,8 +90,42 @@ public final class BackupFile
                     manifests.add(backup.manifest());
                 }
             }
+            keepOtherHistory(file, manifests.getFirst(), onKept);
         });
         return manifests;
+    }
+
+    /** A daily job must not replace the last backup of a lost cluster by that of an empty new one. */
+    private static void keepOtherHistory(final Path file, final SnapshotManifest next, final Consumer<Path> onKept)
+        throws IOException
+    {
+        final SnapshotManifest old = firstManifestOf(file);
+        final long identity = null == old ? 0 : Configuration.decode(old.members()).identity();
+        if (null != old && (identity != Configuration.decode(next.members()).identity() ||
+            old.index() > next.index() && Terms.isSkip(old.term(), next.term())))
+        {
+            final Path earlier = file.toRealPath();
+            final Path kept =
+                earlier.resolveSibling("%s.%016x-%d".formatted(earlier.getFileName(), identity, old.index()));
+            Files.move(earlier, kept, StandardCopyOption.ATOMIC_MOVE);
+            onKept.accept(kept);
+        }
+    }
+
+    /** Null unless the name stands for a plain file with a backup. */
+    private static SnapshotManifest firstManifestOf(final Path file) throws IOException
+    {
+        if (OutputFile.isStandardOutput(file) || !Files.isRegularFile(file) || !Files.isReadable(file))
+        {
+            return null;
+        }
+        try (InputStream in = Files.newInputStream(file))
+        {
+            final UnsafeBuffer head = new UnsafeBuffer(in.readNBytes(HEAD_LENGTH + SnapshotManifest.FILE_LENGTH));
+            final int at =
+                head.capacity() > HEAD_LENGTH && MAGIC == head.getInt(0, ByteOrder.LITTLE_ENDIAN) ? HEAD_LENGTH : 0;
+            return SnapshotManifest.decode(head, at, head.capacity() - at);
+        }
     }
 
     private static byte[] head(final int count)

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.ukehi.internal.backup.BackupFile;
 import io.ukehi.internal.storage.FileStorage;
@@ -100,14 +101,14 @@ class BackupReaderTest
         {
             final byte[] other = Arrays.copyOf(backup, 0 == i ? backup.length + 1 : random.nextInt(backup.length));
             assertThrows(SnapshotException.class,
-                () -> BackupFile.store(file, 1, g -> new ByteArrayInputStream(other)));
+                () -> BackupFile.store(file, 1, g -> new ByteArrayInputStream(other), kept -> fail()));
         }
         assertEquals("an earlier one", Files.readString(file));
         try (var files = Files.list(directory))
         {
             assertEquals(2, files.count(), "no unfinished file is left");
         }
-        BackupFile.store(file, 1, g -> new ByteArrayInputStream(backup));
+        BackupFile.store(file, 1, g -> new ByteArrayInputStream(backup), kept -> fail());
         assertArrayEquals(backup, Files.readAllBytes(file));
     }
 

@@ -19,16 +19,6 @@ import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.statemachine.StateMachine;
 import io.ukehi.tap.LogListener;
 import io.ukehi.tap.LogSubscriber;
-import org.agrona.CloseHelper;
-import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.json.JSONObject;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,11 +31,21 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.json.JSONObject;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 import static io.ukehi.Await.await;
 import static io.ukehi.Await.polling;
 import static io.ukehi.BusyHost.ignoringDelays;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -399,5 +399,12 @@ class BackupCommandTest
             assertNotEquals(0, run("watch", "key", "--from", from, "-e", endpoints(0), "--timeout", "30"));
             assertTrue(printed.contains("is not in this cluster's history"), printed);
         }
+
+        final byte[] earlier = Files.readAllBytes(Path.of(file));
+        assertEquals(0, run("backup", file, "-e", endpoints(0), "--token", TOKEN), () -> printed);
+        final String kept = printed.lines().filter(line -> line.contains("stays as ")).findFirst().orElseThrow();
+        assertArrayEquals(earlier, Files.readAllBytes(Path.of(kept.substring(kept.indexOf(file)))));
+        assertEquals(0, run("backup", file, "-e", endpoints(0), "--token", TOKEN), () -> printed);
+        assertFalse(printed.contains("stays as "), printed);
     }
 }

@@ -66,7 +66,7 @@ final class BackupCommand extends ClusterCommand
     private boolean isPlain;
 
     @Parameters(index = "0", paramLabel = "FILE", converter = FileName.class,
-        description = "The backup, or - for the standard output. An earlier file is replaced.")
+        description = "The backup, or - for the standard output. An earlier one of this cluster is replaced.")
     private Path file;
 
     /** A path forgets its last slash, so a missing directory would become a file. */
@@ -100,7 +100,8 @@ final class BackupCommand extends ClusterCommand
             throw noAnswer();
         }
         final List<ClientContext> groups = cluster.contextsOfKeys();
-        print(file, BackupFile.store(file, groups.size(), i -> open(groups.get(i), secret)), output);
+        print(file, BackupFile.store(file, groups.size(), i -> open(groups.get(i), secret), kept -> System.err.println(
+            "ukehi: the earlier backup is of another cluster or history, so it stays as " + kept)), output);
         return 0;
     }
 
