@@ -1,8 +1,8 @@
 package io.ukehi.internal.cli;
 
 import io.ukehi.internal.security.Credentials;
-import io.ukehi.internal.security.SecuritySetting;
 import io.ukehi.internal.security.Validity;
+import io.ukehi.internal.settings.SecuritySetting;
 import io.ukehi.node.MemberAddress;
 import io.ukehi.node.NodeContext;
 import java.io.IOException;

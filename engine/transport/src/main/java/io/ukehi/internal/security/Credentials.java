@@ -3,6 +3,7 @@ package io.ukehi.internal.security;
 import io.ukehi.internal.os.FileErrors;
 import io.ukehi.internal.os.FileOwners;
 import io.ukehi.internal.os.TextFile;
+import io.ukehi.internal.settings.SecuritySetting;
 import io.ukehi.internal.settings.TypedText;
 import io.ukehi.statemachine.ClientIdentity;
 import io.ukehi.statemachine.ClientIdentity.Role;

@@ -1,4 +1,4 @@
-package io.ukehi.internal.security;
+package io.ukehi.internal.settings;
 
 import org.agrona.Strings;
 
