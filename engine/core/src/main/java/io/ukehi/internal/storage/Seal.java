@@ -10,7 +10,6 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributeView;
 import java.nio.file.attribute.FileTime;
-import org.agrona.IoUtil;
 
 /**
  * Shows that an older copy was put back into a data directory. The file {@code seal} holds its own inode and time of
@@ -69,7 +68,7 @@ public final class Seal
             // A member on a full disk must go on. A whole seal still shows the copies from before it.
             if (isBroken())
             {
-                IoUtil.delete(path.toFile(), true);
+                path.toFile().delete();
             }
         }
     }

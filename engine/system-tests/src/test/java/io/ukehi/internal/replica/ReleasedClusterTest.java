@@ -2,15 +2,11 @@ package io.ukehi.internal.replica;
 
 import io.ukehi.Await;
 import io.ukehi.client.MemberStatus;
-import io.ukehi.internal.log.ClusterFile;
 import io.ukehi.internal.replica.ReleasedHistoryTest.Shop;
-import io.ukehi.internal.storage.FileStorage;
-import io.ukehi.internal.storage.Origin;
 import io.ukehi.node.NodeCounters;
 import io.ukehi.node.UkehiNode;
 import io.ukehi.typed.TypedReply;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -38,13 +34,6 @@ class ReleasedClusterTest extends ReleasedShop
         for (int id = 1; id <= 3; id++)
         {
             readdress("node-" + id, members);
-            // An upgrade finds the original files. Members on copies would wait for each other before they vote.
-            final Path data = directory.resolve("node-" + id);
-            try (FileStorage storage = FileStorage.open(data); ClusterFile file = ClusterFile.open(storage))
-            {
-                file.onOrigin(Origin.of(data));
-                file.isCopy(false);
-            }
         }
     }
 

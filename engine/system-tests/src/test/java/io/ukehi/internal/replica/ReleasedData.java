@@ -12,7 +12,10 @@ import io.ukehi.client.MemberStatus;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.cli.offline.ReaddressCommand;
 import io.ukehi.internal.cli.offline.RestoreCommand;
+import io.ukehi.internal.log.ClusterFile;
 import io.ukehi.internal.os.FreePorts;
+import io.ukehi.internal.storage.FileStorage;
+import io.ukehi.internal.storage.Origin;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.NodeCounters;
 import io.ukehi.node.UkehiNode;
@@ -107,6 +110,13 @@ abstract class ReleasedData
     {
         assertEquals(0,
             new CommandLine(new ReaddressCommand()).execute("--yes", directory.resolve(name).toString(), members));
+        // An upgrade finds the original files. On copies, members would wait for each other, and their ids would jump.
+        final Path data = directory.resolve(name);
+        try (FileStorage storage = FileStorage.open(data); ClusterFile file = ClusterFile.open(storage))
+        {
+            file.onOrigin(Origin.of(data));
+            file.isCopy(false);
+        }
     }
 
     static void awaitReady(final UkehiNode node)
