@@ -4,9 +4,12 @@ import io.ukehi.internal.aeron.NetworkException;
 import io.ukehi.internal.aeron.encryption.DriverSecurity;
 import io.ukehi.internal.aeron.member.OwnHost;
 import io.ukehi.internal.http.HttpAddress;
+import io.ukehi.internal.os.FileOwners;
 import io.ukehi.internal.report.ErrorLog;
+import io.ukehi.internal.security.Credentials;
 import io.ukehi.internal.settings.NodeAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import org.agrona.concurrent.SystemNanoClock;
 
 /** Opens a member's security, and decides whether its key exchanges share a TCP port with HTTP. */
@@ -30,6 +33,8 @@ final class NodeSecurity
         {
             return null;
         }
+        // Whoever reads this key is a member, and a copy under a usual umask has made it readable for all.
+        FileOwners.closeToOthers(Path.of(context.securityDirectoryName(), Credentials.KEY_FILE));
         final NodeAddress own = context.listen();
         OwnHost.await(context.memberId(), own.host(), context.bootstrapTimeoutNs(), SystemNanoClock.INSTANCE, errors);
         final DriverSecurity security = new DriverSecurity(context.securityDirectoryName(),

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.internal.cli.Tool;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.StateMachine;
@@ -59,6 +60,18 @@ class PrivateDataTest
                 assertEquals("---", PosixFilePermissions.toString(Files.getPosixFilePermissions(path)).substring(6));
             }
         }
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void shouldCloseAMembersKeyToOtherUsers() throws Exception
+    {
+        Tool.run(0, "certificates", directory.resolve("pki").toString(), "cluster:member");
+        final Path key = directory.resolve("pki/cluster/tls.key");
+        Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r--r--"));
+        new TestCluster(directory, 1).settings(context -> context.securityDirectoryName(key.getParent().toString()))
+            .start().close();
+        assertEquals("rw-r-----", PosixFilePermissions.toString(Files.getPosixFilePermissions(key)));
     }
 
     @Test
