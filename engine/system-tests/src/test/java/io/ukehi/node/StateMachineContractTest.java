@@ -288,7 +288,8 @@ class StateMachineContractTest
         }),
         rule("a table with rows stays declared", nodes ->
         {
-            nodes.takeSnapshot(new TableAccounts(1)).launch(new TableAccounts(2)).stops("declare table(1) again");
+            nodes.takeSnapshot(new TableAccounts(1)).launch(new TableAccounts(0)).stops("declare table(1) again");
+            nodes.launch(new TableAccounts(2)).stops("The field accounts had the values of table 1");
             assertEquals(ACCOUNTS, nodes.launch(new TableAccounts(1)).open(0));
         }));
 

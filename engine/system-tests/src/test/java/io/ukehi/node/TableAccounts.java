@@ -27,9 +27,10 @@ final class TableAccounts extends TableMachine
         this(1);
     }
 
+    /** @param number 0 for a build that has dropped the table. */
     TableAccounts(final int number)
     {
-        accounts = table(number);
+        accounts = 0 == number ? null : table(number);
     }
 
     void open()

@@ -23,7 +23,7 @@ final class UpgradeOperator
     private final SimRandom random;
     private final Release first;
     private final List<Release> releases = new ArrayList<>();
-    /** In what the releases differ. Without a digest nothing protects a state, so such releases differ only in that. */
+    /** In what the releases differ. A fee shows in no reply, so releases without a digest differ only in that. */
     private final boolean hasOtherDigests;
     private final boolean hasOtherBugs;
     private boolean hasOtherFees;
