@@ -151,7 +151,8 @@ final class UpgradeOperator
         final Release release = corrected(world.chronicle.result);
         final int choice = random.nextInt(3);
         isWatching = true;
-        if (0 == choice && world.members.size() > 1)
+        // New words would stop the member at a result without a digest.
+        if (0 == choice && world.members.size() > 1 && !hasOtherDigests)
         {
             changeWords(member, release);
         }
