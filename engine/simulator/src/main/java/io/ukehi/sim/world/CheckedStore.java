@@ -141,6 +141,10 @@ final class CheckedStore extends WrappedMachine implements Services
     {
         final long appliedIndex = world.nodeEvents().acting().replica().appliedIndex();
         index = SessionEnd.CLOSED_BY_STATE_MACHINE == reason ? appliedIndex : appliedIndex + 1;
+        if (SessionEnd.CLOSED_BY_CLIENT == reason)
+        {
+            world.users().onClosedByClient(sessionId);
+        }
         machine.onSessionClosed(sessionId, clusterTimeNs, reason);
     }
 

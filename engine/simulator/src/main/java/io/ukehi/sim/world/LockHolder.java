@@ -27,6 +27,8 @@ final class LockHolder
     private KvLock lock;
     private boolean isOfClosedClient;
     private long workEndNs;
+    /** The session of its last call; 0 if there was none, or it has closed its client since. */
+    private long sessionId;
     /** When it asked for the lease that it trusts. */
     private long askedNs;
 
@@ -52,6 +54,7 @@ final class LockHolder
         {
             useLock(store);
         }
+        sessionId = program.sessionId();
         if (trusts())
         {
             world.hit(FaultKind.LOCK_HELD);
@@ -113,10 +116,22 @@ final class LockHolder
             world.elapsedTime().leapedNs() < askedNs;
     }
 
-    /** The program stops its work and closes its client, without releasing the lock. Its lease must end too. */
+    /** The program stops its work and closes its client, without releasing the lock. */
     void onClosing()
     {
         workEndNs = 0;
+        sessionId = 0;
         isOfClosedClient = true;
+    }
+
+    /** A store frees the locks of a session, because its client is said to be closed. */
+    void onClosedByClient(final long closedId)
+    {
+        program.check(closedId != sessionId, "a session ends as closed only if its program has closed the client");
+    }
+
+    void onClosed()
+    {
+        program.check(null == lease || !lease.isHeld(program.host.nanoTime()), "a lease ends with its client");
     }
 }

@@ -95,6 +95,11 @@ final class Program extends WaitingUser
         }
     }
 
+    long sessionId()
+    {
+        return client.sessionId();
+    }
+
     private void close()
     {
         if (null != holder)
@@ -102,6 +107,10 @@ final class Program extends WaitingUser
             holder.onClosing();
         }
         client.close();
+        if (null != holder)
+        {
+            holder.onClosed();
+        }
         poll();
         check(reads.isEmpty(), "a closed client ends all calls with its next poll");
         if (null != watcher)

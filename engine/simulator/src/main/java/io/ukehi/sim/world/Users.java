@@ -88,6 +88,11 @@ final class Users
         planFault();
     }
 
+    void onClosedByClient(final long sessionId)
+    {
+        holders.forEach(holder -> holder.onClosedByClient(sessionId));
+    }
+
     LockHolder newHolder(final Program program)
     {
         holders.add(new LockHolder(program, holders));
