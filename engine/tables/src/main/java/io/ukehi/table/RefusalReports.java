@@ -18,7 +18,9 @@ final class RefusalReports
         this.services = services;
     }
 
-    void onEvent(final RefusedException refusal, final TableMachine.Event event, final long id, final long timeNs)
+    void onEvent(
+        final RefusedException refusal, final TableMachine.Event event, final long id, final long timeNs,
+        final boolean isRetried)
     {
         final String subject = switch (event)
         {
@@ -27,8 +29,10 @@ final class RefusalReports
             case SESSION_CLOSED -> "the end of session ";
             case NEW_TERM -> "the beginning of term ";
         };
-        report(subject, id, refusal, "Its changes are undone, and the event does not come again. Remove the cause, " +
-            "or handle the refusal in onEventRefused", timeNs);
+        report(subject, id, refusal, isRetried ?
+            "Its changes are undone, and it fires again until it passes, so remove the cause" :
+            "Its changes are undone, and the event does not come again. Remove the cause, or handle the refusal in " +
+            "onEventRefused", timeNs);
     }
 
     void onFill(final RefusedException refusal, final int table, final long timeNs)

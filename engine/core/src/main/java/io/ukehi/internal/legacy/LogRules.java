@@ -15,6 +15,7 @@ package io.ukehi.internal.legacy;
  * @param doubtsKeysWithoutTime a request to settle that gives no time may be about a key of any age, and only the keys
  *                              of applied commands count as forgotten.
  * @param carriesReplies        a check also covers the replies of the checks before it that have got no result.
+ * @param retriesTimers         a machine with tables sets a timer again if a limit has refused its work.
  */
 public record LogRules(
     boolean hasReplyReleases,
@@ -23,7 +24,8 @@ public record LogRules(
     boolean hasIdJumps,
     boolean hasTimedTerms,
     boolean doubtsKeysWithoutTime,
-    boolean carriesReplies)
+    boolean carriesReplies,
+    boolean retriesTimers)
 {
     /** The protocol of an empty log, and of the configurations that releases before 0.5.0 have written. */
     public static final int UNNAMED = 0;
@@ -44,7 +46,7 @@ public record LogRules(
     {
         return new LogRules(hasReplyLimit, protocol >= WITH_CHECKS, protocol >= WITH_CHECKS,
             protocol >= WITH_ID_JUMPS, protocol >= WITH_TIMED_TERMS, protocol > WITH_TIMED_TERMS,
-            protocol > WITH_TIMED_TERMS);
+            protocol > WITH_TIMED_TERMS, protocol > WITH_TIMED_TERMS);
     }
 
     /** Whether a configuration may name this protocol. After a later one, this release would misread the entries. */

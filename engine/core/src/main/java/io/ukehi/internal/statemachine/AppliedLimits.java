@@ -139,6 +139,7 @@ public final class AppliedLimits
         state.agreed = agreed;
         state.services.isCountingRestores = agreed.logRules().hasIdJumps();
         state.services.hasTimedTerms = agreed.logRules().hasTimedTerms();
+        state.services.retriesTimers = agreed.logRules().retriesTimers();
         timers.limit(agreed.timerLimit());
         replies.agree(agreed.replyLimit());
         keys.agree(agreed.keys());
