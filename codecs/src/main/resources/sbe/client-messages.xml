@@ -428,7 +428,7 @@
         <field name="position" id="7" type="int64" description="Position at which the next StreamData continues. A new subscription can resume there"/>
         <field name="remaining" id="8" type="int32" description="If a piece of data is too long for one message: the number of its bytes that follow in the next messages. 0 if the piece is complete"/>
         <field name="code" id="9" type="StreamCode"/>
-        <field name="history" id="10" type="History" description="The history of this data, and of the position"/>
+        <field name="history" id="10" type="History" description="The history of the position after this data"/>
     </sbe:message>
 
     <sbe:message name="LogRecord" id="42" description="One command within a StreamData of the source LOG; never sent by itself. The user's bytes follow, and zeros up to a multiple of 8 bytes">

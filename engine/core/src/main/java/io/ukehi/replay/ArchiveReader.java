@@ -121,7 +121,12 @@ public final class ArchiveReader
         {
             for (final ReplayStep.Message message : step.messages())
             {
-                if (message.isOfTopic() && topic == message.target() && message.number() >= reader.number)
+                final boolean isOfTopic = message.isOfTopic() && topic == message.target();
+                if (isOfTopic && message.number() < reader.number)
+                {
+                    reader.checkNumber(step.index(), message.number());
+                }
+                else if (isOfTopic)
                 {
                     if (0 != reader.number && message.number() > reader.number)
                     {
@@ -191,6 +196,7 @@ public final class ArchiveReader
 
             final long nextIndex = Math.max(range.fromIndex(), steps.end(toIndex) + 1);
             checkBranch();
+            checkNumber(toIndex, replayer.lastPublished(topic) + 1);
             return new Position(historyAt(nextIndex - 1), nextIndex, number);
         }
     }
@@ -203,13 +209,25 @@ public final class ArchiveReader
     /** Throws if the line has left the position's branch before the position. A restore has its own checks. */
     private void checkBranch()
     {
-        final long end = 0 == from.history() ? Branches.NEVER_LEFT : branches.endOf(branchId);
-        // A topic's reader may have got the first messages of the entry at its index.
-        final boolean isPast = from.number() > 1 ? 0 == from.index() || from.index() >= end : from.index() > end;
-        if (Branches.UNKNOWN == end || Branches.NEVER_LEFT != end && end <= sharedIndex && isPast)
+        if (endOfBranch() < from.index())
         {
             throw new OtherHistoryException(from);
         }
+    }
+
+    /** Throws if the topic's reader has got a message with this number, which the line has given after it has left. */
+    private void checkNumber(final long index, final long ofMessage)
+    {
+        if (ofMessage < from.number() && endOfBranch() <= index)
+        {
+            throw new OtherHistoryException(from);
+        }
+    }
+
+    private long endOfBranch()
+    {
+        final long end = 0 == from.history() ? Branches.NEVER_LEFT : branches.endOf(branchId);
+        return end <= sharedIndex ? end : Branches.NEVER_LEFT;
     }
 
     /** The line of the position's cluster; if a restore has given that up, the one related line that goes on. */

@@ -10,6 +10,7 @@ import io.ukehi.LocalMembers;
 import io.ukehi.client.AsyncClient;
 import io.ukehi.client.ClientContext;
 import io.ukehi.internal.cli.offline.RestoreCommand;
+import io.ukehi.internal.storage.Seal;
 import io.ukehi.node.NodeCounters;
 import io.ukehi.node.UkehiNode;
 import io.ukehi.push.MessageListener;
@@ -17,6 +18,8 @@ import io.ukehi.push.OtherHistoryException;
 import io.ukehi.push.Position;
 import io.ukehi.records.Codec;
 import io.ukehi.tap.LogSubscriber;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -159,6 +162,43 @@ class ArchiveReaderTest
         assertEquals(List.of(2L, 102L, 103L, 102L, 103L), balances);
         assertThrows(OtherHistoryException.class, () -> ArchiveReader.commands(
             archive(), new Bank(), new Position(positions.getFirst().history(), indexes.get(2) + 1, 0), null));
+    }
+
+    @Test
+    void shouldGoOnAfterAMoveAndRefuseWhatACopyHasLost() throws IOException
+    {
+        restart();
+        pay(3);
+        close();
+        final Position caughtUp = messagesFrom(Position.FIRST);
+        final Path seal = root.resolve("data").resolve(Seal.FILE_NAME);
+        Files.write(seal, "of other".getBytes());
+        restart();
+        pay(2);
+        final List<Position> positions = new ArrayList<>();
+        try (LogSubscriber subscriber = LogSubscriber.from(client(), 1))
+        {
+            while (positions.isEmpty())
+            {
+                subscriber.poll((header, buffer, offset, length) -> positions.add(subscriber.position()));
+            }
+        }
+        final Position lagging = positions.getFirst();
+        close();
+
+        assertEquals(6, messagesFrom(caughtUp).number());
+        assertNotEquals(caughtUp.history(), messagesFrom(caughtUp).history());
+        assertEquals(caughtUp.history(), lagging.history());
+        ArchiveReader.commands(archive(), new Bank(), lagging, (header, buffer, offset, length, next) -> {});
+        assertThrows(OtherHistoryException.class,
+            () -> messagesFrom(new Position(caughtUp.history(), caughtUp.index(), caughtUp.number() + 1)));
+        assertThrows(OtherHistoryException.class, () -> ArchiveReader.commands(
+            archive(), new Bank(), new Position(caughtUp.history(), caughtUp.index() + 1, 0), null));
+    }
+
+    private Position messagesFrom(final Position from)
+    {
+        return ArchiveReader.messages(archive(), new Bank(), Bank.TOPIC, from, PAID::decode, (paid, index, next) -> {});
     }
 
     @Test

@@ -102,7 +102,7 @@ public final class BackupFile
         final SnapshotManifest old = firstManifestOf(file);
         final long identity = null == old ? 0 : Configuration.decode(old.members()).identity();
         if (null != old && (identity != Configuration.decode(next.members()).identity() ||
-            old.index() > next.index() && Terms.isSkip(old.term(), next.term())))
+            Terms.isSkip(old.term(), next.term())))
         {
             final Path earlier = file.toRealPath();
             final Path kept =

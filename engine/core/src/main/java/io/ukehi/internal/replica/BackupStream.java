@@ -59,7 +59,7 @@ public final class BackupStream implements StreamSource
         subscription.position(records.index());
         subscription.state = records;
         // A member that has yet to load the snapshot does not know its branches.
-        subscription.history = records.index() <= replica.appliedIndex() ? replica.history() : 0;
+        subscription.history = records.index() <= replica.appliedIndex() ? replica.historyAt(records.index()) : 0;
         return StreamCode.DATA;
     }
 

@@ -12,6 +12,8 @@ final class EndCheck
 {
     /** The first read-index ticket that was requested for the subscription; 0 or less if none was. */
     private long ticket;
+    /** The client's requests before the last ticket. A cycle with a request may lack the room to poll the source. */
+    private long requestCount;
     /** Whether this member has applied all that the subscriber has got. It then follows each later branch. */
     private boolean isAdmitted;
 
@@ -41,11 +43,7 @@ final class EndCheck
     boolean admits(final Replica replica, final StreamSubscription subscription, final long highestPosition)
     {
         isAdmitted |= subscription.position() <= highestPosition;
-        if (isAdmitted)
-        {
-            subscription.history = replica.history();
-        }
-        else
+        if (!isAdmitted)
         {
             refuseIfCurrent(replica, subscription);
         }
@@ -63,9 +61,10 @@ final class EndCheck
         {
             subscription.end(StreamCode.POSITION_GONE, -1);
         }
-        else if (subscription.isJustAsked && replica.raft().leaderId() > 0)
+        else if (requestCount != subscription.requestCount && replica.raft().leaderId() > 0)
         {
             // Asks again with each request of the client, because a ticket may be lost.
+            requestCount = subscription.requestCount;
             final long newTicket = replica.raft().askReadIndex();
             ticket = ticket > 0 ? ticket : newTicket;
         }

@@ -108,6 +108,7 @@ public final class LogSource implements StreamSource
         {
             return false;
         }
+        subscription.history = replica.historyAt(Math.min(from, applied));
         if (from > applied || 0 == from)
         {
             reader.isLive = true;
@@ -125,7 +126,9 @@ public final class LogSource implements StreamSource
         {
             return false;
         }
-        final int length = log.read(from, applied, RUN_LENGTH, reader.cursor);
+        // All commands of a message have one history.
+        final long to = Math.min(applied, replica.branches().nextAfter(from) - 1);
+        final int length = log.read(from, to, RUN_LENGTH, reader.cursor);
         if (length <= 0)
         {
             // A damaged entry is repaired from another member.

@@ -242,11 +242,13 @@ public final class PushSource implements StreamSource
             {
                 break;
             }
+            subscription.history = replica.historyAt(reader.index());
             put(reader, length, recordLength);
             length += recordLength;
             reader.next();
             found = reader.poll();
         }
+        subscription.history = PushReader.NONE == found ? replica.historyAt(Long.MAX_VALUE) : subscription.history;
         if (0 != wanted.pacedTerm && (PushReader.MESSAGE == found || PushReader.NONE == found))
         {
             pushes.pacing.onRead(wanted.place, PushReader.NONE == found ? null : reader, nowNs);

@@ -34,6 +34,7 @@ final class StreamSubscription
 
     /** Whether the client has sent a request since the last cycle. */
     boolean isJustAsked;
+    long requestCount;
     /** Whether there is something to send that had to wait in this cycle, though the client has granted credit. */
     boolean isHeldUp;
     /** Whether nothing more will be sent. */
@@ -93,6 +94,7 @@ final class StreamSubscription
         credit = Math.max(credit, bytes);
         isAnswerDue = true;
         isJustAsked = true;
+        requestCount++;
     }
 
     /** From now on only the room in the client's connection limits what is sent. */

@@ -74,6 +74,17 @@ public final class Branches
         return next < ids.size() ? indexes.getLong(next) : NEVER_LEFT;
     }
 
+    /** The first entry of the next branch after an entry; {@link #NEVER_LEFT} if there is none. */
+    public long nextAfter(final long index)
+    {
+        long next = NEVER_LEFT;
+        for (int place = ids.size() - 1; place >= 0 && indexes.getLong(place) > index; place--)
+        {
+            next = indexes.getLong(place);
+        }
+        return next;
+    }
+
     /** The first entry of the newest branch; 0 if there is none. */
     public long newestIndex()
     {

@@ -34,6 +34,27 @@ class ReplyBufferTest
     }
 
     @Test
+    void shouldClearWhatACallHasWrittenBeyondItsReply()
+    {
+        reply.buffer(16).putLong(8, -1);
+        reply.length(4);
+        reply.close();
+        reply.open();
+        assertEquals(0, reply.buffer(16).getLong(8));
+    }
+
+    @Test
+    void shouldLeaveTheArrayOfAMachineAlone()
+    {
+        final byte[] stored = "a stored value".getBytes();
+        reply.buffer(8).wrap(stored);
+        reply.close();
+        reply.open();
+        reply.buffer(8);
+        assertEquals("a stored value", new String(stored));
+    }
+
+    @Test
     void shouldClearWhatAFailedCallHasWritten()
     {
         reply.buffer(16).putLong(8, -1);
