@@ -69,8 +69,10 @@ final class LockCommand implements Callable<Integer>
     public Integer call() throws IOException, InterruptedException, ExecutionException
     {
         final String lock = lockName();
-        try (UkehiClient client = UkehiClient.connect(cluster.contextOf(List.of(StoreInput.key(name)))))
+        final List<byte[]> keys = List.of(StoreInput.key(name));
+        try (UkehiClient client = UkehiClient.connect(cluster.contextOf(keys)))
         {
+            cluster.checkGroupOf(keys);
             final KvClient store = new KvClient(client);
             return run(client, acquire(client, () ->
                 new LeaderLease(store, lock, TimeUnit.SECONDS.toNanos(leaseSeconds))));

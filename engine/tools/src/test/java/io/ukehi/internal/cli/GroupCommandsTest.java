@@ -106,6 +106,30 @@ class GroupCommandsTest
         }
     }
 
+    @Tag("long")
+    @Test
+    void shouldWriteNoKeyIntoAGroupInWhichNoClientLooks()
+    {
+        final String refusal = "clients look for this key in group 1";
+        assertTrue(run(1, "put", "b", "1", "--group", "0").contains(refusal));
+        assertTrue(run(4, "cas", "b", "1", "--absent", "--group", "0").contains(refusal));
+        assertTrue(run(4, "txn", "--put", "a", "1", "--put", "b", "1", "--group", "0").contains(refusal));
+        assertTrue(run(1, "lock", "--group", "0", "b", "--", "true").contains(refusal));
+        assertTrue(Tool.feed("{\"key\":\"b\",\"value\":\"1\"}\n", 1, "import", "-e", endpoints, "--group", "0")
+            .contains(refusal));
+        assertEquals("", run(0, "scan"));
+        run(0, "put", "b", "1", "--group", "1");
+
+        // A key that is in the wrong group can be read and deleted there.
+        try (UkehiClient client = UkehiClient.connect(context().groups(2).groupId(0)))
+        {
+            new KvClient(client).put("b", "stray");
+        }
+        assertEquals("stray\n", run(0, "get", "b", "--group", "0"));
+        run(0, "delete", "b", "--group", "0");
+        assertEquals("b\t1\n", run(0, "scan"));
+    }
+
     private ClientContext context()
     {
         return new ClientContext().embeddedDriver(true).endpoints(endpoints);

@@ -135,7 +135,7 @@ public final class ClusterOptions
         return !Strings.isEmpty(System.getProperty(name, System.getenv(Settings.environmentName(name))));
     }
 
-    /** The settings for the groups that may hold keys. Only the option puts a key elsewhere than the ring does. */
+    /** The settings for the groups that may hold keys. The option chooses one, but the setting does not. */
     public List<ClientContext> contextsOfKeys()
     {
         if (0 == groupCount)
@@ -149,12 +149,29 @@ public final class ClusterOptions
     /** The place of a key's group in {@link #contextsOfKeys()}, which must have been called. */
     public int indexOf(final byte[] key)
     {
-        if (1 == groupCount || null != groupId)
-        {
-            return 0;
-        }
+        return 1 == groupCount || null != groupId ? 0 : groupOf(key);
+    }
+
+    private int groupOf(final byte[] key)
+    {
         router = null == router ? new KeyRouter<>(GroupClients.ring(groupCount), GroupClients::groupOf) : router;
         return router.route(new UnsafeBuffer(key), 0, key.length);
+    }
+
+    /** Refuses to write keys into a chosen group that is not theirs. The number of groups must be known. */
+    public void checkGroupOf(final Iterable<byte[]> keys)
+    {
+        if (groupCount > 1 && null != groupId)
+        {
+            for (final byte[] key : keys)
+            {
+                if (groupOf(key) != groupId)
+                {
+                    throw new IllegalStateException("clients look for this key in group " + groupOf(key) +
+                        ", and not in group " + groupId + ": leave out --group");
+                }
+            }
+        }
     }
 
     private int indexOf(final Iterable<byte[]> keys)

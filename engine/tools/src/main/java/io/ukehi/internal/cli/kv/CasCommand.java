@@ -49,6 +49,7 @@ public final class CasCommand extends ClusterCommand
         final byte[] valueBytes = StoreInput.value(value);
         return cluster.withStore(List.of(keyBytes), (client, store) ->
         {
+            cluster.checkGroupOf(List.of(keyBytes));
             final boolean isDone = requestKey.write(store, with -> with.cas(keyBytes, expectedBytes, valueBytes));
             output.print(isDone ? "stored" : "not stored: the present value is another one", "isStored", isDone);
             return isDone ? 0 : 1;

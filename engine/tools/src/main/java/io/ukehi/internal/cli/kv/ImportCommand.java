@@ -86,6 +86,7 @@ public final class ImportCommand extends ClusterCommand
         {
             while (!batch.isEmpty())
             {
+                cluster.checkGroupOf(batch.stream().map(Entry::key).toList());
                 batch.stream().collect(Collectors.groupingBy(entry -> cluster.indexOf(entry.key())))
                     .forEach((group, entries) ->
                     {

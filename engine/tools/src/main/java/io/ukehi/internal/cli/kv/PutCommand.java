@@ -50,6 +50,7 @@ public final class PutCommand extends ClusterCommand
         final byte[] valueBytes = StoreInput.value(value);
         return cluster.withStore(List.of(keyBytes), (client, store) ->
         {
+            cluster.checkGroupOf(List.of(keyBytes));
             final long version = requestKey.isSet() ? putOnce(store, keyBytes, valueBytes) : null == ttlNs ?
                 store.putUnlessLock(keyBytes, valueBytes) : putUnlessLock(store, keyBytes, valueBytes, ttlNs);
             if (KvCodec.NO_VERSION == version)

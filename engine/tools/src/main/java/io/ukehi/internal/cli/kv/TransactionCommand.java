@@ -60,6 +60,7 @@ public final class TransactionCommand extends ClusterCommand
         final KvTransaction transaction = read(conditions);
         return cluster.withStore(keys(), (client, store) ->
         {
+            cluster.checkGroupOf(keys());
             final KvTransactionResult result = requestKey.write(store, with -> with.commit(transaction));
             if (result.isDone())
             {
