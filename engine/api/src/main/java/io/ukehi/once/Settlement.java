@@ -21,10 +21,6 @@ public sealed interface Settlement
     /**
      * No command with the key was applied, or that command has failed. The key is now barred, so the cluster refuses a
      * copy that is in flight.
-     * <p>
-     * This is true of the state that the cluster has. A {@code recover-quorum} without {@code --alone} or
-     * {@code --voters} leaves no trace in the log, so a command that it has lost counts as never applied, although a
-     * client may have seen its reply.
      */
     record NeverApplied() implements Settlement
     {

@@ -1,7 +1,9 @@
 package io.ukehi.node;
 
 import io.ukehi.Await;
+import io.ukehi.Directories;
 import io.ukehi.client.ClientContext;
+import io.ukehi.internal.cli.Tool;
 import io.ukehi.internal.cli.offline.QuorumRecovery;
 import io.ukehi.internal.cli.offline.RecoverQuorumCommand;
 import io.ukehi.internal.inspect.WalReader;
@@ -82,6 +84,34 @@ class QuorumRecoveryTest
             assertEquals(new Settlement.Forgotten(), alone.client().settle(lost, sent).join());
             assertEquals(new Settlement.Forgotten(), alone.client().settle(RequestKey.of("any")).join());
             assertEquals(7, alone.client(new ClientContext().sender("gateway")).sender().join().lastApplied());
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void shouldSayThatAKeyMayBeLostWhenAMemberVotesAgainWithoutIt() throws Exception
+    {
+        final RequestKey lost = RequestKey.of("lost");
+        final Path data = directory.resolve("node-2");
+        try (TestCluster cluster = new TestCluster(directory, 3))
+        {
+            cluster.start().awaitLeader();
+            cluster.node(2).client().submit(RequestKey.of("kept"), new byte[]{1}).join();
+            cluster.stop(2);
+            Directories.copy(data, directory.resolve("copy"));
+            cluster.start(2);
+            cluster.node(2).client().submit(RequestKey.of("later"), new byte[]{1}).join();
+            cluster.stop(1);
+            final Instant sent = Instant.now();
+            cluster.node(2).client().submit(lost, new byte[]{1}).join();
+            cluster.stop(2);
+            cluster.stop(3);
+            IoUtil.delete(data.toFile(), false);
+            Directories.copy(directory.resolve("copy"), data);
+
+            assertTrue(Tool.run(0, "recover-quorum", "--yes", data.toString()).contains("votes and counts again"));
+            cluster.start(2);
+            assertEquals(new Settlement.Forgotten(), cluster.start(1).client().settle(lost, sent).join());
         }
     }
 
