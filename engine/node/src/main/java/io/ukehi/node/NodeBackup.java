@@ -114,14 +114,15 @@ record NodeBackup(NodeContext context, NodeAgent agent, Sleeper sleeper)
             replica.onSnapshotNeedless();
             return new Found(null, index, false, false, true);
         }
-        if (replica.snapshotIndex() >= index && index > 0)
+        final SnapshotHold snapshot = index > 0 ? replica.holdSnapshotForBackup(index) : null;
+        if (null != snapshot)
         {
-            return new Found(replica.holdSnapshot(), index, false, true, false);
+            return new Found(snapshot, index, false, true, false);
         }
         replica.onSnapshotNeeded();
         final boolean isTaken = replica.snapshotTakenBytes() >= 0;
         // A snapshot that was begun earlier may end before the index.
-        final boolean isOffered = isTaken || replica.appliedIndex() < index || replica.takeSnapshot();
+        final boolean isOffered = isTaken || replica.appliedIndex() < index || replica.takeSnapshotForBackup();
         return new Found(null, index, isTaken, isOffered, false);
     }
 }

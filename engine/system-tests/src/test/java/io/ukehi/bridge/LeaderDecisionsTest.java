@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.bridge.BridgedCluster.Client;
+import io.ukehi.internal.cli.Tool;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.NodeCounters;
 import java.nio.file.Path;
@@ -16,6 +17,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,6 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(90)
 class LeaderDecisionsTest
 {
+    private static final String TOKEN = "a token of a test";
+
     @TempDir
     Path directory;
     private BridgedCluster cluster;
@@ -179,5 +183,43 @@ class LeaderDecisionsTest
         // The service fails an assertion for a message that it does not know.
         cluster.connect(cluster.toGateway()).send("unknown");
         cluster.await(() -> 1 == cluster.terminationCount.get());
+    }
+
+    @Tag("long")
+    @Test
+    void shouldNotRestartFromTheSnapshotOfABackup()
+    {
+        start(1, context -> context.httpEndpoint("localhost").httpToken(TOKEN));
+        cluster.nodes[1].submit("keep a".getBytes());
+        cluster.await(() -> cluster.services[1].events.contains("keep a"));
+        cluster.services[1].snapshotFault = forgetful -> forgetful.offer(new UnsafeBuffer(new byte[Integer.BYTES]));
+        backUp();
+        backUp();
+
+        restart(1);
+        cluster.awaitLeader();
+        assertTrue(cluster.services[1].events.contains("keep a"));
+        assertEquals(0, cluster.nodes[1].counter(NodeCounters.Kind.SNAPSHOT_INDEX));
+    }
+
+    @Tag("long")
+    @Test
+    void shouldRemoveTheSnapshotOfABackupAndKeepTheOneThatIsAskedFor()
+    {
+        start(1, context -> context.httpEndpoint("localhost").httpToken(TOKEN));
+        backUp();
+        cluster.await(() -> Stream.of(directory.resolve("node-1/snapshot").toFile().list())
+            .noneMatch(name -> name.startsWith("snapshot-")));
+
+        cluster.nodes[1].takeSnapshot();
+        cluster.await(() -> cluster.nodes[1].counter(NodeCounters.Kind.SNAPSHOT_INDEX) > 0);
+        backUp();
+    }
+
+    private void backUp()
+    {
+        final String file = directory.resolve("backup").toString();
+        Tool.run(0, "backup", file, "-e", cluster.members, "--token", TOKEN);
+        Tool.run(0, "backup", "--check", file);
     }
 }

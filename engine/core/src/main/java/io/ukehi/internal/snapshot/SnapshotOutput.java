@@ -52,6 +52,8 @@ public final class SnapshotOutput implements SnapshotJob
     private final long term;
     private final int chunkLength;
     private final boolean isReceived;
+    /** Whether it is only for a backup, and so gets no manifest file. Set before it is finished. */
+    private boolean isTemporary;
 
     // Used by the duty cycle.
     private final Crc32c crc = new Crc32c();
@@ -229,6 +231,17 @@ public final class SnapshotOutput implements SnapshotJob
         Invariant.check(!isReceived && nextChunk > 0, "a snapshot has a chunk", nextChunk);
         manifest = whole.apply(nextChunk, sealedCrc.value());
         isFinished = true;
+    }
+
+    /** Makes the snapshot one that only {@link SnapshotStore#holdTemporary} finds. Called before it is finished. */
+    public void makeTemporary()
+    {
+        isTemporary = true;
+    }
+
+    public boolean isTemporary()
+    {
+        return isTemporary;
     }
 
     /** All chunks of a received snapshot are stored. */
@@ -461,7 +474,7 @@ public final class SnapshotOutput implements SnapshotJob
             storage.rename(stem + SnapshotFiles.OFFER, stem + SnapshotFiles.MANIFEST);
             storage.fsyncDirectory();
         }
-        else
+        else if (!isTemporary)
         {
             SnapshotStore.writeManifest(storage, whole, stem + SnapshotFiles.MANIFEST);
         }

@@ -25,6 +25,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * files are durable, and is deleted first. So a power cut leaves a complete snapshot, one whose transfer can continue,
  * or files without a manifest, which {@link #open} removes.
  * <p>
+ * A <b>temporary</b> snapshot serves one backup. It has no manifest file, so no start loads it.
+ * <p>
  * Only one snapshot is written at a time; several may be read. The duty-cycle thread calls all methods.
  */
 public final class SnapshotStore
@@ -37,6 +39,8 @@ public final class SnapshotStore
     private final SnapshotWorker worker;
     /** The newest last. */
     private final List<SnapshotManifest> snapshots = new ArrayList<>();
+    private final List<SnapshotManifest> temporaries = new ArrayList<>();
+    private long lastTemporaryIndex;
     private final List<SnapshotHold> uses = new ArrayList<>();
     private final List<String> damaged = new ArrayList<>();
     private ErrorHandler errors = error -> {};
@@ -299,6 +303,10 @@ public final class SnapshotStore
         {
             length += snapshots.get(i).contentLength();
         }
+        for (int i = 0; i < temporaries.size(); i++)
+        {
+            length += temporaries.get(i).contentLength();
+        }
         return length;
     }
 
@@ -378,7 +386,9 @@ public final class SnapshotStore
 
     private SnapshotOutput begin(final SnapshotOutput begun)
     {
-        if (!worker.submit(begun))
+        removeUnusedTemporaries();
+        final boolean isNameTaken = begun.index() == lastTemporaryIndex && (!temporaries.isEmpty() || isRemoving());
+        if (isNameTaken || !worker.submit(begun))
         {
             return null;
         }
@@ -442,6 +452,23 @@ public final class SnapshotStore
         return hold;
     }
 
+    /** Keeps the newest temporary snapshot until it is closed; null if none reaches this index. */
+    public SnapshotHold holdTemporary(final long index)
+    {
+        if (temporaries.isEmpty() || temporaries.getLast().index() < index)
+        {
+            return null;
+        }
+        uses.add(new SnapshotHold(temporaries.getLast()));
+        return uses.getLast();
+    }
+
+    private void removeUnusedTemporaries()
+    {
+        temporaries.removeIf(old ->
+            uses.stream().noneMatch(use -> old == use.manifest()) && submit(new Removal(SnapshotFiles.stem(old))));
+    }
+
     /**
      * Completes finished jobs, and removes old snapshots. Throws if the storage has failed.
      *
@@ -457,7 +484,12 @@ public final class SnapshotStore
             ended = output;
             ring = ended.ring();
             output = null;
-            if (SnapshotOutput.Outcome.DURABLE == ended.outcome())
+            if (SnapshotOutput.Outcome.DURABLE == ended.outcome() && ended.isTemporary())
+            {
+                temporaries.add(ended.manifest());
+                lastTemporaryIndex = ended.index();
+            }
+            else if (SnapshotOutput.Outcome.DURABLE == ended.outcome())
             {
                 if (isNewestDamaged() && damagedIndex == ended.index())
                 {
@@ -485,6 +517,10 @@ public final class SnapshotStore
             if (use.isClosed)
             {
                 uses.remove(i);
+                if (temporaries.contains(use.manifest()))
+                {
+                    removeUnusedTemporaries();
+                }
             }
             if (use.isDamaged() && use.manifest().index() > damagedIndex &&
                 snapshots.stream().anyMatch(present -> present == use.manifest()))
