@@ -31,7 +31,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  * io.ukehi.client.OutcomeUnknownException} if the command may have been applied, {@link
  * io.ukehi.client.CommandRejectedException} and {@link io.ukehi.client.ClientTimeoutException} if it was not. They also
  * throw {@link IllegalArgumentException} for keys and values that are too long, and {@link KvException} if the store
- * refuses a command.
+ * refuses a command, such as a write to a lock that is held.
  * <p>
  * Threads may share a {@code KvClient}: each call waits until the previous one has returned. During a call, other
  * threads must not use the underlying {@link UkehiClient}. The caller closes that client. To send many commands without
@@ -46,6 +46,7 @@ public final class KvClient
 
     private final UkehiClient client;
     private final ReplyListener others;
+    private final KvGrants grants;
     private final ExpandableArrayBuffer command = new ExpandableArrayBuffer(1024);
     private final ExpandableArrayBuffer replyBuffer = new ExpandableArrayBuffer(1024);
     private final UnsafeBuffer keyBuffer = new UnsafeBuffer(0, 0);
@@ -76,6 +77,7 @@ public final class KvClient
     {
         this.client = client;
         this.others = others;
+        this.grants = KvGrants.of(client);
     }
 
     /** Sets the consistency of reads; {@link ReadConsistency#LINEARIZABLE} by default. Returns this. */
@@ -164,8 +166,8 @@ public final class KvClient
     /**
      * Executes a transaction: several operations that take effect atomically if the transaction's conditions hold.
      *
-     * @throws KvException if the store has no room, or if its state machine version has no transactions yet:
-     *                     {@link KvStatus#MALFORMED}. In both cases nothing has changed.
+     * @throws KvException if the store has no room, if an operation would change a held lock, or if the store's state
+     *                     machine version has no transactions yet: {@link KvStatus#MALFORMED}. Nothing has changed.
      */
     public synchronized KvTransactionResult commit(final KvTransaction transaction)
     {
@@ -193,7 +195,7 @@ public final class KvClient
     }
 
     /**
-     * As {@link #put(byte[], byte[])}, but does not overwrite a lock. Needs a second round trip if there is a value
+     * As {@link #put(byte[], byte[])}, but does not throw at a lock. Needs a second round trip if there is a value
      * already.
      *
      * @return the version written, or {@link KvCodec#NO_VERSION} if there is a lock under the key.
@@ -452,14 +454,19 @@ public final class KvClient
         }
     }
 
+    /** Only the leader can submit the command, and the watch must begin after all that was applied. */
     private void askWhetherPublished()
     {
+        queryLatest(KvCodec.encodeWatch(command(), 0));
+    }
+
+    private void queryLatest(final int length)
+    {
         final ReadConsistency chosen = consistency;
-        // Only the leader can submit the command, and the watch must begin after all that was applied.
         consistency = ReadConsistency.LINEARIZABLE;
         try
         {
-            query(KvCodec.encodeWatch(command(), 0));
+            query(length);
         }
         finally
         {
@@ -492,8 +499,9 @@ public final class KvClient
     }
 
     /**
-     * Acquires a lock if it is free. Its holder is the client's session. If the holder asks again, it keeps its token,
-     * and its lease begins again. So threads that share a client do not exclude each other.
+     * Acquires a lock if it is free. Only one call gets each token, also among the threads and store clients that share
+     * a {@link UkehiClient}, so the holder uses {@link #renew} to keep it. Any thread may renew or release the lock.
+     * After an unknown outcome, call this again: it returns the lock if the earlier command has acquired it.
      * <p>
      * The lock lasts for its whole lease, also if the client makes no call or loses its session. It is free earlier if
      * it is released or broken, or if the program closes the client while that still has the session. A holder with a
@@ -502,16 +510,41 @@ public final class KvClient
      * @param name    the name of the lock: a key of the store that has no other value.
      * @param leaseNs the time after which the lock is free again, in nanoseconds of cluster time, 1 to
      *                {@link KvCodec#MAX_LEASE_NS}.
-     * @return the lock with its fencing token, or null if another session holds it.
+     * @return the lock with its fencing token, or null if it is held.
      * @throws KvException if the lease is longer than {@link UkehiClient#sessionTimeoutNs()}, and the store's state
      *                     machine version has no such leases yet.
      */
     public synchronized KvLock acquire(final String name, final long leaseNs)
     {
         final byte[] key = name.getBytes(UTF_8);
+        final KvGrants.Grant other = grants.ofOther(name, requestKey);
+        // A command would change the lease that the holder trusts, so a read finds out whether it still has the lock.
+        if (null != other && nowNs() - other.endNs() < 0 && isStored(key, other.lock().token()))
+        {
+            return null;
+        }
         keyBuffer.wrap(key);
         requestLease(KvCodec.encodeAcquire(command(), 0, keyBuffer, 0, key.length, leaseNs), leaseNs);
-        return KvStatus.OK == checkStatus(KvStatus.OK, KvStatus.HELD) ? lock(name) : null;
+        if (KvStatus.OK != checkStatus(KvStatus.OK, KvStatus.HELD))
+        {
+            return null;
+        }
+        final KvLock lock = lock(name);
+        grants.onAcquired(lock, requestKey, leaseNs, nowNs());
+        return null != other && other.lock().token() == lock.token() ? null : lock;
+    }
+
+    private boolean isStored(final byte[] key, final long token)
+    {
+        keyBuffer.wrap(key);
+        queryLatest(KvCodec.encodeGet(command(), 0, keyBuffer, 0, key.length));
+        return KvStatus.OK == checkStatus(KvStatus.OK, KvStatus.NOT_FOUND) &&
+            KvLocks.hasToken(reply.buffer(), reply.valueOffset(), reply.valueLength(), token);
+    }
+
+    private long nowNs()
+    {
+        return client.nanoClock().nanoTime();
     }
 
     /**
@@ -524,8 +557,18 @@ public final class KvClient
     {
         final byte[] key = lock.name().getBytes(UTF_8);
         keyBuffer.wrap(key);
-        requestLease(KvCodec.encodeRenew(command(), 0, keyBuffer, 0, key.length, lock.token(), leaseNs), leaseNs);
-        return KvStatus.OK == checkStatus(KvStatus.OK, KvStatus.NOT_HELD) ? lock(lock.name()) : null;
+        final int length = KvCodec.encodeRenew(command(), 0, keyBuffer, 0, key.length, lock.token(), leaseNs);
+        // If the outcome stays unknown, so does the end of the lease.
+        grants.onRenewed(new KvLock(lock.name(), lock.token(), Long.MAX_VALUE), leaseNs, nowNs());
+        requestLease(length, leaseNs);
+        if (KvStatus.OK != checkStatus(KvStatus.OK, KvStatus.NOT_HELD))
+        {
+            grants.onEnded(lock);
+            return null;
+        }
+        final KvLock renewed = lock(lock.name());
+        grants.onRenewed(renewed, leaseNs, nowNs());
+        return renewed;
     }
 
     /** The command also renews the session, so every version of the store keeps a lease up to the session timeout. */
@@ -545,7 +588,27 @@ public final class KvClient
         final byte[] key = lock.name().getBytes(UTF_8);
         keyBuffer.wrap(key);
         request(KvCodec.encodeRelease(command(), 0, keyBuffer, 0, key.length, lock.token()));
-        return KvStatus.OK == checkStatus(KvStatus.OK, KvStatus.NOT_HELD);
+        final boolean wasHeld = KvStatus.OK == checkStatus(KvStatus.OK, KvStatus.NOT_HELD);
+        grants.onEnded(lock);
+        return wasHeld;
+    }
+
+    /**
+     * Takes a lock from its holder, which learns of that only when it renews or releases the lock. Until then only the
+     * fencing token protects the resource.
+     *
+     * @return whether there was a lock under the key. Any other value stays.
+     * @throws KvException if the store's state machine version does not protect locks yet; {@link #delete(byte[])}
+     *                     breaks them there.
+     */
+    public synchronized boolean breakLock(final byte[] key)
+    {
+        keyBuffer.wrap(key);
+        final int length = KvCodec.encodeDelete(command(), 0, keyBuffer, 0, key.length);
+        command.putByte(KvCodec.FLAGS_OFFSET, (byte)KvCodec.BREAK_LOCK);
+        request(length);
+        checkKnown("protected locks");
+        return KvStatus.OK == checkStatus(KvStatus.OK, KvStatus.NOT_FOUND);
     }
 
     UkehiClient client()

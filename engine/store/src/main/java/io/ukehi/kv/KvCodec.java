@@ -23,6 +23,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  *  DELETE,  +----+----+-----------+-------+
  *  EXPIRY   | op |res | keyLength |  key  |
  *           +----+----+-----------+-------+
+ *           res of a DELETE: 1 to break a lock, and to remove no other value
  *  CAS       0    1    2           4                8                12
  *           +----+----+-----------+----------------+----------------+-------+------------+---------+
  *           | op |exp | keyLength |  valueLength   | expectedLength |  key  |  expected  |  value  |
@@ -68,7 +69,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  * In the reply to a successful ACQUIRE or RENEW, and to an ACQUIRE of a lock that is HELD, the version is the holder's
  * fencing token, and the value is the cluster time at which the lease ends (i64, nanoseconds since the epoch). In the
  * reply to a RELEASE the version is the token. A lock is a value under its key, with the layout of {@link KvLocks}. GET
- * and SCAN return it, and DELETE breaks it.
+ * and SCAN return it. While it is held, a PUT, DELETE, CAS or TXN that would change it is answered with HELD.
  * <p>
  * A <b>TXN</b> has several keys: see {@link KvTransaction}. EXPIRY is a query only. Its reply has the version of the
  * value, and its value is the cluster time at which the key expires (i64, 0: never).
@@ -144,6 +145,8 @@ public final class KvCodec
     static final int SCAN_WITH_EXPIRY = 2;
     /** Flag of an ACQUIRE or a RENEW: a state machine version that may cut the lease short refuses the command. */
     static final int WHOLE_LEASE = 1;
+    /** Flag of a DELETE: it removes a lock, even a held one, and no other value. */
+    static final int BREAK_LOCK = 1;
 
     static final int OP_OFFSET = 0;
     static final int FLAGS_OFFSET = 1;

@@ -86,10 +86,17 @@ final class KvCommandDecoder
         return switch (op)
         {
             case KvCodec.OP_TXN -> rulesVersion >= KvStateMachine.WATCH_RULES;
-            case KvCodec.OP_ACQUIRE, KvCodec.OP_RENEW -> 0 == flags || rulesVersion >= KvStateMachine.WHOLE_LEASE_RULES;
+            case KvCodec.OP_ACQUIRE, KvCodec.OP_RENEW, KvCodec.OP_DELETE ->
+                0 == flags || rulesVersion >= KvStateMachine.WHOLE_LEASE_RULES;
             case KvCodec.OP_SCAN -> !isExpiryWanted();
             default -> true;
         };
+    }
+
+    /** DELETE: whether it is meant for a lock. */
+    boolean isBreakingLock()
+    {
+        return KvCodec.BREAK_LOCK == flags;
     }
 
     /** SCAN: whether its entries tell when their keys expire. */
@@ -129,8 +136,8 @@ final class KvCommandDecoder
     private int wrapKeyCommand(final int offset, final int length, final int keyAt)
     {
         final boolean hasLease = KvCodec.OP_ACQUIRE == op || KvCodec.OP_RENEW == op;
-        if (length < keyAt || flags > (hasLease ? KvCodec.WHOLE_LEASE : 0) || 0 == keyLength ||
-            keyAt + keyLength != length)
+        final int maxFlags = hasLease ? KvCodec.WHOLE_LEASE : KvCodec.OP_DELETE == op ? KvCodec.BREAK_LOCK : 0;
+        if (length < keyAt || flags > maxFlags || 0 == keyLength || keyAt + keyLength != length)
         {
             return KvStatus.MALFORMED;
         }

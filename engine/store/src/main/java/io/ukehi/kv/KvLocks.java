@@ -16,9 +16,9 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  *  |  "ukehilck"   |  session i64 | token u64| leaseEnd i64|    little-endian
  *  +---------------+--------------+----------+-------------+
  * </pre>
- * A lock is held until cluster time reaches the end of the lease, the client closes the session, or the key is deleted
- * or gets another value. Digest, snapshots and scans treat a lock like any value. Every client that may write to the
- * store can break it; protected resources then refuse the former holder by its token.
+ * A lock is held until cluster time reaches the end of the lease, the client closes the session, or it is released or
+ * broken. Digest, snapshots and scans treat a lock like any value. Every client that may write to the store can break
+ * it on purpose; protected resources then refuse the former holder by its token.
  * <p>
  * Owned by the duty-cycle thread; allocates nothing on the heap.
  */
@@ -60,6 +60,12 @@ final class KvLocks
     static boolean isLock(final DirectBuffer buffer, final int offset, final int length)
     {
         return LENGTH == length && MAGIC == buffer.getLong(offset, LITTLE_ENDIAN);
+    }
+
+    /** Whether a value is a lock with this token. */
+    static boolean hasToken(final DirectBuffer buffer, final int offset, final int length, final long token)
+    {
+        return isLock(buffer, offset, length) && token == buffer.getLong(offset + TOKEN_OFFSET, LITTLE_ENDIAN);
     }
 
     long session(final long record)

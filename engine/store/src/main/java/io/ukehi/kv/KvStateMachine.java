@@ -58,7 +58,10 @@ public final class KvStateMachine implements StateMachine
     static final int WATCH_RULES = 1;
     /** First state machine version with the condition {@link KvCodec#EXPECT_NO_LOCK}. */
     static final int NO_LOCK_RULES = 2;
-    /** First state machine version in which a lock lasts for its whole lease, and is a key that expires then. */
+    /**
+     * First state machine version in which a lock lasts for its whole lease, is a key that expires then, and is safe
+     * from other writes.
+     */
     static final int WHOLE_LEASE_RULES = 3;
 
     // Digest of an empty store. It must not be 0, which means "no digest".
@@ -227,10 +230,10 @@ public final class KvStateMachine implements StateMachine
         }
         switch (command.op)
         {
-            case KvCodec.OP_PUT -> onPut(header.index(), reply);
+            case KvCodec.OP_PUT -> store(locate(), header, reply);
             case KvCodec.OP_GET -> reads.onGet(reply);
-            case KvCodec.OP_DELETE -> onDelete(reply);
-            case KvCodec.OP_CAS -> onCas(header.index(), reply);
+            case KvCodec.OP_DELETE -> onDelete(header, reply);
+            case KvCodec.OP_CAS -> onCas(header, reply);
             case KvCodec.OP_SCAN -> reads.onScan(header.index(), reply);
             case KvCodec.OP_ACQUIRE -> lockCommands.onAcquire(header, reply);
             case KvCodec.OP_RENEW -> lockCommands.onRenew(header, reply);
@@ -454,29 +457,29 @@ public final class KvStateMachine implements StateMachine
         watchStarter = submit;
     }
 
-    private void onPut(final long index, final Reply reply)
-    {
-        store(locate(), index, reply);
-    }
-
-    private void onDelete(final Reply reply)
+    private void onDelete(final CommandHeader header, final Reply reply)
     {
         final long record = locate();
-        if (Arena.NULL == record)
+        if (Arena.NULL == record || command.isBreakingLock() && !locks.isLock(record))
         {
             answer(reply, KvStatus.NOT_FOUND, KvCodec.NO_VERSION);
+            return;
+        }
+        if (!command.isBreakingLock() && isProtected(record, header))
+        {
+            answer(reply, KvStatus.HELD, KvCodec.NO_VERSION);
             return;
         }
         answer(reply, KvStatus.OK, TreeRecord.version(arena.chunk(record), Arena.offset(record)));
         remove(record);
     }
 
-    private void onCas(final long index, final Reply reply)
+    private void onCas(final CommandHeader header, final Reply reply)
     {
         final long record = locate();
         if (isExpected(record, command.expectation, command.expectedOffset, command.expectedLength))
         {
-            store(record, index, reply);
+            store(record, header, reply);
         }
         else if (Arena.NULL == record)
         {
@@ -491,6 +494,13 @@ public final class KvStateMachine implements StateMachine
     long locate()
     {
         return finder.find(command.buffer, command.keyOffset, command.keyLength);
+    }
+
+    /** Whether a record is a held lock, which writes and deletions must leave alone. */
+    boolean isProtected(final long record, final CommandHeader header)
+    {
+        return Arena.NULL != record && locks.isLock(record) && header.rulesVersion() >= WHOLE_LEASE_RULES &&
+            header.clusterTimeNs() < locks.leaseEndNs(record);
     }
 
     /** Whether a record is what a command expects: a kind of condition, and a value or version in the command. */
@@ -516,8 +526,14 @@ public final class KvStateMachine implements StateMachine
     }
 
     /** Sets the value of the key just located to that of the command. The key has the given record or none. */
-    private void store(final long oldRecord, final long index, final Reply reply)
+    private void store(final long oldRecord, final CommandHeader header, final Reply reply)
     {
+        if (isProtected(oldRecord, header))
+        {
+            answer(reply, KvStatus.HELD, KvCodec.NO_VERSION);
+            return;
+        }
+        final long index = header.index();
         final boolean isDone = set(
             oldRecord, index, command.buffer, command.valueOffset, command.valueLength);
         answer(reply, isDone ? KvStatus.OK : KvStatus.FULL, isDone ? index : KvCodec.NO_VERSION);

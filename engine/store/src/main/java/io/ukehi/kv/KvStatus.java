@@ -21,7 +21,10 @@ public final class KvStatus
     /** The bytes are not a valid command. Nothing has changed. */
     public static final int MALFORMED = 5;
 
-    /** Another session holds the lock; the reply has its token and the end of its lease. */
+    /**
+     * The key is a held lock. Nothing has changed. The reply to an ACQUIRE has the token of the session that holds it,
+     * and the end of its lease.
+     */
     public static final int HELD = 6;
 
     /** The lock is not held under that token by that session, or its lease has run out. Nothing has changed. */
@@ -51,6 +54,8 @@ public final class KvStatus
             case TOO_LARGE -> "a key has 1 to " + KvCodec.MAX_KEY_LENGTH + " bytes and a value at most " +
                 KvCodec.MAX_VALUE_LENGTH;
             case FULL -> "the store is full: delete keys to make room, or give all members more memory";
+            case HELD -> "the command would change a lock that is held: take another key, or break the lock with " +
+                "\"ukehi delete --lock\"";
             case NOT_A_LOCK -> "there is a value under this key, so it cannot be a lock: delete the value, or take " +
                 "another name";
             default -> "the store refuses the command";

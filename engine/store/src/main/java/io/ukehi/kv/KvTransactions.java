@@ -12,8 +12,8 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * Carries out transactions: either all operations of a list or none. A first pass finds out whether the reply and the
- * store have room for them. It can do so because each key occurs once in a list, so no operation depends on another.
- * Owned by the duty-cycle thread; allocates nothing on the heap.
+ * store have room for them, and whether they leave held locks alone. It can do so because each key occurs once in a
+ * list, so no operation depends on another. Owned by the duty-cycle thread; allocates nothing on the heap.
  */
 final class KvTransactions
 {
@@ -40,10 +40,10 @@ final class KvTransactions
         }
         final int failed = firstFailed();
         final int count = 0 == failed ? transaction.operationCount : transaction.otherwiseCount;
-        final long replyLength = replyLengthIfRoom(0 == failed, count);
+        final long replyLength = replyLengthIfPossible(header, 0 == failed, count);
         if (replyLength < 0 || replyLength > KvCodec.MAX_REPLY_LENGTH)
         {
-            store.answer(reply, replyLength < 0 ? KvStatus.FULL : KvStatus.TOO_LARGE, KvCodec.NO_VERSION);
+            store.answer(reply, replyLength < 0 ? (int)-replyLength : KvStatus.TOO_LARGE, KvCodec.NO_VERSION);
             return;
         }
         final MutableDirectBuffer to = reply.buffer((int)replyLength);
@@ -84,8 +84,8 @@ final class KvTransactions
         return 0;
     }
 
-    /** Length of the reply in bytes; -1 if the store is full. */
-    private long replyLengthIfRoom(final boolean isHolding, final int count)
+    /** Length of the reply in bytes; or the negated status with which the store refuses the operations. */
+    private long replyLengthIfPossible(final CommandHeader header, final boolean isHolding, final int count)
     {
         long length = KvCodec.REPLY_HEADER_LENGTH;
         long growth = 0;
@@ -99,6 +99,10 @@ final class KvTransactions
             {
                 length += Arena.NULL == record ? 0 : store.valueLength(record);
             }
+            else if (store.isProtected(record, header))
+            {
+                return -KvStatus.HELD;
+            }
             else
             {
                 growth -= Arena.NULL == record ? 0 : store.usedBytesOf(record);
@@ -109,7 +113,7 @@ final class KvTransactions
                     transaction.keyLength, transaction.valueLength, transaction.ttlNs > 0);
             }
         }
-        return store.hasRoomFor(growth) ? length : -1;
+        return store.hasRoomFor(growth) ? length : -KvStatus.FULL;
     }
 
     /** Carries out the present operation and writes its entry of the reply. Returns the entry's length. */

@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
  * does not end it. The client's clock limits the lease too, so a program that passes milliseconds or an old time does
  * not trust it for longer.
  * <p>
- * In three cases the holder cannot learn in time that it has lost the lock: somebody has deleted the key, the cluster
+ * In three cases the holder cannot learn in time that it has lost the lock: somebody has broken it, the cluster
  * was restored, or cluster time has followed a wrong wall clock after all members were down. Then only the token
  * protects the resource.
  * <p>
@@ -101,8 +101,7 @@ public final class LeaderLease
         {
             return isHeld(nowNs);
         }
-        final Held before = held;
-        final KvLock lock = null == before ? acquire() : store.renew(before.lock, leaseNs);
+        final KvLock lock = null == unreleased ? acquire() : store.renew(unreleased, leaseNs);
         unreleased = lock;
         // An old version of the store grants a short lease too, and frees it with the session. The reply may have come
         // together with the end of that.
@@ -177,7 +176,7 @@ public final class LeaderLease
         held = null;
         if (isPerhapsAcquired)
         {
-            // A release needs the token. The session that holds the lock gets its token by acquiring the lock again.
+            // A release needs the token. A caller whose outcome was unknown gets it by acquiring the lock again.
             acquire();
         }
         if (null != unreleased)

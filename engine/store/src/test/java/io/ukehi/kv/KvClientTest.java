@@ -1,5 +1,6 @@
 package io.ukehi.kv;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -13,22 +14,28 @@ import io.ukehi.client.OutcomeUnknownException;
 import io.ukehi.client.UkehiClientException;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
+import io.ukehi.once.RequestKey;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The typed client against the real state machine behind a fake node. */
 @Timeout(30)
@@ -110,6 +117,134 @@ class KvClientTest
         assertThrows(KvException.class, () -> kv.renew(lock, longNs));
         applier.harness.rulesVersion = KvStateMachine.WHOLE_LEASE_RULES;
         assertEquals(longNs, kv.renew(lock, longNs).leaseEndTimeNs());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {KvStateMachine.NO_LOCK_RULES, KvStateMachine.WHOLE_LEASE_RULES})
+    void shouldGiveALockToOneCallerWhenSeveralShareASession(final int version)
+    {
+        applier.harness.rulesVersion = version;
+        final long leaseNs = kv.client().sessionTimeoutNs();
+        final KvLock lock = kv.acquire("a", leaseNs);
+        final byte[] stored = kv.get("a".getBytes(StandardCharsets.UTF_8));
+        assertNull(CompletableFuture.supplyAsync(() -> kv.acquire("a", 1)).join());
+        assertNull(new KvClient(kv.client()).acquire("a", 1));
+        assertNull(kv.acquire("a", 1), "a thread of a pool may have passed the lock on");
+        assertArrayEquals(stored, kv.get("a".getBytes(StandardCharsets.UTF_8)), "the lease is as it was");
+
+        assertEquals(lock.token(), kv.renew(lock, leaseNs).token());
+        assertTrue(CompletableFuture.supplyAsync(() -> new KvClient(kv.client()).release(lock)).join());
+        final KvLock next = kv.acquire("a", leaseNs);
+        assertTrue(next.token() > lock.token());
+        assertFalse(kv.release(lock));
+        assertNull(kv.renew(lock, leaseNs));
+        assertNull(kv.acquire("a", leaseNs), "the former holder's calls leave the next one alone");
+    }
+
+    @Test
+    void shouldElectOneLeaseWhenTwoShareASession()
+    {
+        applier.harness.rulesVersion = KvStateMachine.WHOLE_LEASE_RULES;
+        final LeaderLease one = new LeaderLease(kv, "a", KvCodec.MAX_LEASE_NS);
+        final LeaderLease other = new LeaderLease(kv, "a", KvCodec.MAX_LEASE_NS);
+        assertTrue(one.doWork(0));
+        assertFalse(other.doWork(0));
+        other.release();
+        final long token = one.token();
+        assertTrue(one.doWork(TimeUnit.HOURS.toNanos(1)));
+        assertEquals(token, one.token());
+        one.release();
+        assertTrue(other.doWork(TimeUnit.HOURS.toNanos(1)));
+        assertTrue(other.token() > token);
+    }
+
+    @Test
+    void shouldGiveALockOnceWhenItsFirstReplyWasOfNoUse()
+    {
+        applier.harness.rulesVersion = KvStateMachine.WHOLE_LEASE_RULES;
+        cluster.node(1).handler = (node, correlationId, buffer, offset, length) ->
+        {
+            applier.harness.apply(buffer, offset, length);
+            node.reply(correlationId, ReplyCode.COMMITTED, applier.harness.index(), 0, buffer, 0, 0);
+        };
+        assertThrows(UkehiClientException.class, () -> kv.acquire("a", KvCodec.MAX_LEASE_NS));
+        final long token = applier.harness.fencingToken();
+        cluster.node(1).handler = applier;
+        assertEquals(token, kv.acquire("a", KvCodec.MAX_LEASE_NS).token());
+        assertNull(kv.acquire("a", KvCodec.MAX_LEASE_NS));
+    }
+
+    /** The fake cluster's time stands still until the test moves it, so the client's clock is far ahead of it. */
+    @ParameterizedTest
+    @ValueSource(ints = {KvStateMachine.NO_LOCK_RULES, KvStateMachine.WHOLE_LEASE_RULES})
+    void shouldGiveALockAgainOnlyWhenItsLeaseHasEndedInTheCluster(final int version)
+    {
+        applier.harness.rulesVersion = version;
+        final KvLock lock = kv.acquire("a", 1);
+        IntStream.range(0, 100).forEach(i -> kv.acquire("other " + i, 1));
+        assertNull(kv.acquire("a", 1));
+        applier.harness.pass(1);
+        assertTrue(kv.acquire("a", 1).token() > lock.token());
+    }
+
+    @Test
+    void shouldRefuseEveryWriteToAHeldLock()
+    {
+        applier.harness.rulesVersion = KvStateMachine.WHOLE_LEASE_RULES;
+        final KvLock lock = kv.acquire("a", KvCodec.MAX_LEASE_NS);
+        final KvEntry entry = kv.getEntry("a".getBytes(StandardCharsets.UTF_8));
+        final long digest = applier.harness.store.stateDigest();
+        assertAll(Stream.<Executable>of(
+            () -> kv.put("a", "1"),
+            () -> kv.put("a", "1", 1_000),
+            () -> kv.delete("a"),
+            () -> kv.cas(entry.key(), entry.value(), new byte[1]),
+            () -> kv.casVersion(entry.key(), entry.version(), new byte[1]),
+            () -> kv.commit(new KvTransaction().put("0", "1").delete("a")),
+            () -> kv.commit(new KvTransaction().ifAbsent("a").put("0", "1").otherwise().put("a", "1")))
+            .map(write -> () -> assertEquals(KvStatus.HELD, assertThrows(KvException.class, write).status())));
+        assertEquals(digest, applier.harness.store.stateDigest());
+
+        assertFalse(kv.cas("a", null, "1"));
+        assertFalse(kv.commit(new KvTransaction().ifAbsent("a").put("a", "1").otherwise().get("a")).isDone());
+        assertTrue(kv.commit(new KvTransaction().ifVersion("a", entry.version()).put("0", "1")).isDone());
+        assertEquals(lock.token(), kv.renew(lock, KvCodec.MAX_LEASE_NS).token());
+    }
+
+    @Test
+    void shouldBreakOnlyALockAndOnlyInAVersionThatKnowsTheCommand()
+    {
+        final byte[] name = "a".getBytes(StandardCharsets.UTF_8);
+        applier.harness.rulesVersion = KvStateMachine.WHOLE_LEASE_RULES - 1;
+        final KvLock lock = kv.acquire("a", kv.client().sessionTimeoutNs());
+        assertEquals(KvStatus.MALFORMED, assertThrows(KvException.class, () -> kv.breakLock(name)).status());
+        applier.harness.rulesVersion = KvStateMachine.WHOLE_LEASE_RULES;
+        assertTrue(kv.breakLock(name));
+        assertNull(kv.renew(lock, 1));
+        kv.put("a", "1");
+        assertFalse(kv.breakLock(name));
+        assertEquals("1", kv.get("a"));
+    }
+
+    @Test
+    void shouldRepeatAnAcquisitionButNotShareItWhenItHasARequestKey()
+    {
+        final KvGrants grants = new KvGrants();
+        grants.onAcquired(new KvLock("a", 5, 10), RequestKey.of("one"), 10, 0);
+        grants.onRenewed(new KvLock("a", 5, 20), 10, 10);
+        assertNull(grants.ofOther("a", RequestKey.of("one")));
+        assertEquals(5, grants.ofOther("a", RequestKey.of("two")).lock().token());
+        assertEquals(5, grants.ofOther("a", null).lock().token());
+    }
+
+    @Test
+    void shouldForgetLocksThatNobodyReleasesWhenTheirLeasesHaveEnded()
+    {
+        applier.harness.rulesVersion = KvStateMachine.WHOLE_LEASE_RULES;
+        kv.acquire("a", 1);
+        applier.harness.pass(1);
+        IntStream.range(0, 100).forEach(i -> kv.acquire("other " + i, 1));
+        assertNull(KvGrants.of(kv.client()).ofOther("a", null));
     }
 
     @Test

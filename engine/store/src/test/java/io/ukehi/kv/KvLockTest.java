@@ -173,8 +173,9 @@ class KvLockTest
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void shouldBeBrokenByWhoeverWritesToItsKey(final boolean isDeleted)
+    void shouldBeBrokenByWhoeverWritesToItsKeyInAnEarlierVersion(final boolean isDeleted)
     {
+        kv.rulesVersion = KvStateMachine.WHOLE_LEASE_RULES - 1;
         acquire(7);
         final long token = kv.reply.version();
         assertEquals(KvStatus.OK, isDeleted ? kv.delete(NAME) : kv.put(NAME, NAME));
@@ -304,6 +305,18 @@ class KvLockTest
         kv.store.onSessionClosed(8, 0, SessionEnd.CLOSED_BY_CLIENT);
         assertEquals(KvStatus.OK, acquire(9));
         assertEquals(KvStatus.OK, release(10, kv.reply.version()));
+    }
+
+    /** A lock of the earlier version stays in the store after its lease. */
+    @Test
+    void shouldBeProtectedOnlyUntilItsLeaseEnds()
+    {
+        acquire(7);
+        useWholeLeases(kv);
+        kv.pass(LEASE - 1);
+        assertEquals(KvStatus.HELD, kv.delete(NAME));
+        kv.pass(1);
+        assertEquals(KvStatus.OK, kv.delete(NAME));
     }
 
     /** The locks of the earlier version do not expire, so nothing else would ever remove them. */

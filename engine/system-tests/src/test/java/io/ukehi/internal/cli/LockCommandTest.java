@@ -14,6 +14,7 @@ import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvLock;
 import io.ukehi.kv.LeaderLease;
 import io.ukehi.node.UkehiNode;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -116,7 +117,7 @@ class LockCommandTest
                 new ClientContext().embeddedDriver(true).endpoints(endpoints)))
             {
                 final KvClient store = new KvClient(client);
-                Await.await(120, () -> store.delete("venue"));
+                Await.await(120, () -> store.breakLock("venue".getBytes(StandardCharsets.UTF_8)));
             }
         });
         breaker.start();

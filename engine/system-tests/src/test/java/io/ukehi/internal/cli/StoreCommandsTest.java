@@ -227,9 +227,16 @@ class StoreCommandsTest
             final KvLock lock = store.acquire("held", HOUR_NS);
             assertEquals(1, run("put", "held", "value"));
             assertTrue(complaint().contains("lock"), complaint());
+            assertEquals(1, run("txn", "--put", "held", "value"));
+            assertEquals(1, run("txn", "--delete", "held"));
+            assertEquals(1, run("delete", "held"));
+            assertTrue(complaint().contains("ukehi delete --lock"), complaint());
             assertEquals(lock.token(), store.renew(lock, HOUR_NS).token());
-            assertEquals(0, run("delete", "held"), complaint());
+            assertEquals(2, run("delete", "--lock", "--prefix", "held"));
+            assertEquals(0, run("delete", "--lock", "held"), complaint());
+            assertTrue(store.release(store.acquire("held", HOUR_NS)), "a broken lock is free at once");
             assertEquals(0, run("put", "held", "value"), complaint());
+            assertEquals(1, run("delete", "--lock", "held"), "a value is no lock");
             assertEquals(0, run("put", "held", "another value"), complaint());
             assertEquals("another value", store.get("held"));
             assertEquals(1, run("lock", "held", "--", "true"));

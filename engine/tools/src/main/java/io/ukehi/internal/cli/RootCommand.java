@@ -24,6 +24,7 @@ import io.ukehi.internal.events.EventLine;
 import io.ukehi.internal.os.FileErrors;
 import io.ukehi.internal.settings.TypedText;
 import io.ukehi.kv.KvException;
+import io.ukehi.kv.KvStatus;
 import io.ukehi.log.StorageException;
 import io.ukehi.node.ConfigurationException;
 import io.ukehi.node.LaunchException;
@@ -279,6 +280,10 @@ final class RootCommand
         }
         commandLine.getErr().println(EventLine.printable("ukehi: " + (failure instanceof final IOException ofFile ?
             FileErrors.explain(ofFile) : failure.getMessage())));
+        if (failure instanceof final KvException refusal && KvStatus.HELD == refusal.status())
+        {
+            return 1;
+        }
         return failure instanceof OutcomeUnknownException ?
             ClusterOptions.EXIT_UNKNOWN : commandLine.getCommandSpec().exitCodeOnExecutionException();
     }

@@ -21,11 +21,11 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code ukehi delete [--prefix] KEY}. */
+/** {@code ukehi delete [--prefix | --lock] KEY}. */
 @Command(
     name = "delete",
-    description = "Removes the value, or breaks the lock, under a key. Exit code 1 if there was none, 4 if that is " +
-        "unknown.",
+    description = "Removes the value under a key. Exit code 1 if there was none or the key is a held lock, 4 if " +
+        "that is unknown.",
     exitCodeOnExecutionException = ClusterOptions.EXIT_UNKNOWN)
 public final class DeleteCommand extends ClusterCommand
 {
@@ -40,6 +40,12 @@ public final class DeleteCommand extends ClusterCommand
 
     @Option(names = "--all", description = "Removes all keys in the same way. Takes no KEY.")
     private boolean isAll;
+
+    @Option(
+        names = "--lock",
+        description = "Breaks the lock under KEY, and removes no other value. Its holder may go on working until its " +
+            "next renewal.")
+    private boolean isLock;
 
     @Parameters(index = "0", arity = "0..1", paramLabel = "KEY")
     private String key;
@@ -60,6 +66,10 @@ public final class DeleteCommand extends ClusterCommand
         }
         if (isPrefix || isAll)
         {
+            if (isLock)
+            {
+                throw new ParameterException(spec.commandLine(), "--lock breaks one lock: name its whole KEY");
+            }
             if (requestKey.isSet())
             {
                 throw new ParameterException(spec.commandLine(),
@@ -70,8 +80,10 @@ public final class DeleteCommand extends ClusterCommand
         final byte[] keyBytes = StoreInput.key(key);
         return cluster.withStore(List.of(keyBytes), (client, store) ->
         {
-            final boolean wasThere = requestKey.write(store, with -> with.delete(keyBytes));
-            output.print(wasThere ? "removed" : "there was no value under " + key, "isRemoved", wasThere);
+            final boolean wasThere =
+                requestKey.write(store, with -> isLock ? with.breakLock(keyBytes) : with.delete(keyBytes));
+            output.print(wasThere ? "removed" : "there was no " + (isLock ? "lock" : "value") + " under " + key,
+                "isRemoved", wasThere);
             return wasThere ? 0 : 1;
         });
     }

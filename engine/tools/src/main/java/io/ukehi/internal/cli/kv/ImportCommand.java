@@ -161,7 +161,7 @@ public final class ImportCommand extends ClusterCommand
             if (KvCodec.NO_VERSION == version)
             {
                 throw new IllegalStateException("line " + entry.line() + ": there is a lock under this key. Break it " +
-                    "with \"ukehi delete\", or remove the line");
+                    "with \"ukehi delete --lock\", or remove the line");
             }
             unknown.remove(entry);
             storedCount++;

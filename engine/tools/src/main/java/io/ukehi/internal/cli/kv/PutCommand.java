@@ -57,7 +57,7 @@ public final class PutCommand extends ClusterCommand
             {
                 throw new IllegalStateException(
                     "there is a lock under " + key + ": store the value under another key, or " +
-                    "break the lock with \"ukehi delete\"");
+                    "break the lock with \"ukehi delete --lock\"");
             }
             output.print("stored, version " + version, "version", version);
             return 0;

@@ -18,8 +18,8 @@ import picocli.CommandLine.Spec;
 /** {@code ukehi txn --if-value KEY OLD --put KEY VALUE --delete KEY}. */
 @Command(
     name = "txn",
-    description = "Changes several keys at once, if all conditions hold. Exit code 1 if one does not, 4 if that is " +
-        "unknown. Replaces and removes locks as well.",
+    description = "Changes several keys at once, if all conditions hold. Exit code 1 if one does not or a held lock " +
+        "would change, 4 if that is unknown.",
     exitCodeOnExecutionException = ClusterOptions.EXIT_UNKNOWN)
 public final class TransactionCommand extends ClusterCommand
 {
