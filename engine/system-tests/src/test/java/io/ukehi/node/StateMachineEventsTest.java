@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.Await;
+import io.ukehi.client.AsyncClient;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.statemachine.CommandHeader;
@@ -24,13 +25,17 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a state machine hears and may do beside commands: ends of sessions, terms, and failed snapshots. */
 @Timeout(60)
@@ -209,6 +214,50 @@ class StateMachineEventsTest
             Await.await(() -> 3 == events().size());
             assertTrue(silent.sessionId() > 0);
             assertEquals(Set.of("term 1", "CLOSED_BY_CLIENT", "EXPIRED"), Set.copyOf(events()));
+        }
+    }
+
+    /** Only a program that has closed its client is known to rely on its locks no longer. */
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({"close,CLOSED_BY_CLIENT", "interrupt,EXPIRED", "error,EXPIRED"})
+    void shouldTellWhetherTheProgramHasClosedItsAsyncClient(final String cause, final String end) throws Exception
+    {
+        final AtomicReference<String> due = new AtomicReference<>("");
+        final IdleStrategy idle = new IdleStrategy()
+        {
+            @Override
+            public void idle(final int workCount)
+            {
+                idle();
+            }
+
+            @Override
+            public void idle()
+            {
+                switch (due.getAndSet(""))
+                {
+                    case "interrupt" -> Thread.currentThread().interrupt();
+                    case "error" -> throw new OutOfMemoryError("of the test");
+                    default -> Thread.yield();
+                }
+            }
+
+            @Override
+            public void reset()
+            {
+            }
+        };
+        try (TestCluster cluster = launch(Duration.ofHours(1)))
+        {
+            final AsyncClient client = AsyncClient.connect(new ClientContext().endpoints(cluster.endpoints())
+                .idleStrategy(idle).errorHandler(error -> received.add(error.toString())));
+            client.submit("hello".getBytes()).join();
+            due.set(cause);
+            Await.await(() -> "close".equals(cause) || client.isClosed());
+            client.close();
+            Await.await(() -> 3 == events().size());
+            assertEquals(List.of("term 1", "hello", end), events());
         }
     }
 
