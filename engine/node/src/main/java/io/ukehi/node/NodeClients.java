@@ -107,12 +107,6 @@ final class NodeClients implements AutoCloseable
         ACCESS.joinMember(settings, ClientEndpoint.ownFirst(context.memberId(),
             context.ipcIngress() ? ClientEndpoint.IPC : context.own().clientEndpoint(), members.get()));
         ACCESS.bindToMember(settings, identity);
-        if (ClientContext.RESPONSE_CHANNEL_DEFAULT.equals(settings.responseChannel()) &&
-            SettingsCheck.isOnlyOnLoopback(context))
-        {
-            // The default port for replies is at all addresses, and would let other hosts reach the member's driver.
-            settings.responseChannel("aeron:udp?endpoint=" + context.listen().hostInUrl() + ":0");
-        }
         if (!ACCESS.hasIdleStrategy(settings))
         {
             settings.idleStrategy(new IdleByAge());

@@ -134,14 +134,6 @@ final class SettingsCheck
         }
     }
 
-    /** Whether a member has no security, and only processes of this machine can be its peers and clients. */
-    static boolean isOnlyOnLoopback(final NodeContext context)
-    {
-        return !context.isSecured() && Stream.of(context.listen(), context.own())
-            .map(address -> new InetSocketAddress(address.host(), 0))
-            .allMatch(address -> !address.isUnresolved() && !isExposed(address));
-    }
-
     private static boolean isExposed(final InetSocketAddress address)
     {
         return !address.isUnresolved() && !address.getAddress().isLoopbackAddress();

@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.aeron.Aeron;
 import io.ukehi.Child;
 import io.ukehi.cli.UkehiTool;
+import io.ukehi.client.ClientContext;
+import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.cli.Tool;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.internal.os.Jvm;
@@ -158,17 +160,19 @@ class ExposureTest
 
     @Test
     @Tag("long")
-    void shouldOpenNoPortForOtherHostsWhenAMemberOfLoopbackHasAClient()
+    void shouldOpenNoPortForOtherHostsInClientsOfLoopback()
     {
         try (UkehiNode node = UkehiNode.launch(at("localhost").ipcIngress(false));
-            Aeron aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(node.context().aeronDirectoryName())))
+            Aeron aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(node.context().aeronDirectoryName()));
+            UkehiClient other = UkehiClient.open(new ClientContext().endpoints("1=localhost:" + ports[1]).aeron(aeron)))
         {
             node.client().submit(new byte[1]).join();
+            other.request(new byte[1]);
 
             final List<String> channels = new ArrayList<>();
             aeron.countersReader().forEach((id, type, key, label) -> channels.add(label));
             channels.removeIf(label -> !label.startsWith("rcv-channel"));
-            assertEquals(3, channels.size(), "for peers, for clients and for replies: " + channels);
+            assertEquals(4, channels.size(), "for peers, for clients and twice for replies: " + channels);
             assertTrue(channels.stream().noneMatch(label -> label.contains("0.0.0.0")), channels::toString);
         }
     }

@@ -12,24 +12,25 @@ import io.ukehi.internal.connection.FragmentReceiver;
 import io.ukehi.internal.connection.Outlet;
 import io.ukehi.internal.os.ThisProcess;
 import io.ukehi.internal.thread.Sleeper;
-import org.agrona.CloseHelper;
-import org.agrona.collections.Int2ObjectHashMap;
-import org.agrona.concurrent.AgentInvoker;
-import org.agrona.concurrent.IdleStrategy;
-
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.StandardProtocolFamily;
 import java.nio.channels.DatagramChannel;
+import java.util.Arrays;
+import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.agrona.CloseHelper;
+import org.agrona.collections.Int2ObjectHashMap;
+import org.agrona.concurrent.AgentInvoker;
+import org.agrona.concurrent.IdleStrategy;
 
 /**
- * Reaches members through one media driver: a publication to each member, and a subscription for each of IPv4, IPv6
- * and IPC, as far as they are needed. It opens them again after the media driver was lost. Owned by the thread that
- * uses the client.
+ * Reaches members through one media driver: a publication to each member, and a subscription for each of IPv4, IPv6,
+ * loopback and IPC, as far as they are needed. It opens them again after the media driver was lost. Owned by the thread
+ * that uses the client.
  */
 public final class AeronClientPort implements ClientPort
 {
@@ -48,11 +49,10 @@ public final class AeronClientPort implements ClientPort
     private final int responseStreamId;
     private final int fragmentLimit;
     private final boolean hasIpc;
-    private final boolean hasUdp;
     private boolean hasWork;
     private final AsyncPublication.Observer observer = result -> hasWork = true;
-    private ReplyStream udp;
-    private ReplyStream v6;
+    /** Includes {@link #ipc}. */
+    private ReplyStream[] streams;
     private ReplyStream ipc;
     private AgentInvoker conductorInvoker;
     private boolean hasChecked;
@@ -74,7 +74,6 @@ public final class AeronClientPort implements ClientPort
             settings.responseStreamId() : GroupStreams.chooseForClient(ThreadLocalRandom.current());
         responseAddress = ResponseAddress.of(settings.responseChannel(), findRoutes(settings));
         hasIpc = null == settings.ipcSearch() && settings.members().stream().anyMatch(ClientEndpoint::isIpc);
-        hasUdp = !routes.isEmpty() || !ResponseAddress.isIpc(settings.responseChannel());
         link = new AeronLink(settings, borrowed);
         try
         {
@@ -146,12 +145,15 @@ public final class AeronClientPort implements ClientPort
     private void listen()
     {
         final Aeron aeron = link.aeron();
-        udp = new ReplyStream(aeron, responseAddress.listenChannel(), responseStreamId, receiver);
-        v6 = new ReplyStream(aeron, ResponseAddress.V6_CHANNEL, responseStreamId, receiver);
         ipc = ReplyStream.overIpc(aeron, receiver);
-        if (hasUdp)
+        streams = new ReplyStream[]{ipc};
+        if (responseAddress.isByRoute())
         {
-            udp.open();
+            routes.values().stream().map(Route::check).filter(Objects::nonNull).forEach(at -> streamAt(at).open());
+        }
+        else
+        {
+            streamAt(null).open();
         }
         if (hasIpc)
         {
@@ -160,10 +162,33 @@ public final class AeronClientPort implements ClientPort
         conductorInvoker = aeron.conductorAgentInvoker();
     }
 
+    /** The stream for replies to an address of this machine. It may not be open yet. */
+    private ReplyStream streamAt(final InetAddress local)
+    {
+        final String channel = responseAddress.listenChannelAt(local);
+        for (final ReplyStream stream : streams)
+        {
+            if (stream.channel.equals(channel))
+            {
+                return stream;
+            }
+        }
+        streams = Arrays.copyOf(streams, streams.length + 1);
+        streams[streams.length - 1] = new ReplyStream(link.aeron(), channel, responseStreamId, receiver);
+        return streams[streams.length - 1];
+    }
+
     @Override
     public boolean hasImage(final int image)
     {
-        return udp.hasImage(image) || v6.hasImage(image) || ipc.hasImage(image);
+        for (final ReplyStream stream : streams)
+        {
+            if (stream.hasImage(image))
+            {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override
@@ -199,7 +224,7 @@ public final class AeronClientPort implements ClientPort
         {
             return null;
         }
-        final ReplyStream listening = responseAddress.isDeafAt(local) ? v6 : udp;
+        final ReplyStream listening = streamAt(local);
         if (!listening.tryOpen())
         {
             link.onWork();
@@ -241,7 +266,11 @@ public final class AeronClientPort implements ClientPort
             return 0;
         }
         final int work = link.invokeDriver() + (null == conductorInvoker ? 0 : conductorInvoker.invoke());
-        final int count = udp.poll(fragmentLimit) + v6.poll(fragmentLimit) + ipc.poll(fragmentLimit);
+        int count = 0;
+        for (final ReplyStream stream : streams)
+        {
+            count += stream.poll(fragmentLimit);
+        }
         if (count > 0)
         {
             link.onRead(count);
@@ -265,9 +294,10 @@ public final class AeronClientPort implements ClientPort
         }
         if (!isLost)
         {
-            udp.reportLost();
-            v6.reportLost();
-            ipc.reportLost();
+            for (final ReplyStream stream : streams)
+            {
+                stream.reportLost();
+            }
         }
     }
 
@@ -402,7 +432,7 @@ public final class AeronClientPort implements ClientPort
     private void closeParts()
     {
         listener.onPortLost();
-        CloseHelper.quietCloseAll(udp, v6, ipc);
+        CloseHelper.quietCloseAll(streams);
     }
 
     @Override

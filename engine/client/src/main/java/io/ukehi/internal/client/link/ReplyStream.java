@@ -26,9 +26,9 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 final class ReplyStream implements AutoCloseable
 {
+    final String channel;
     final int streamId;
     private final Aeron aeron;
-    private final String channel;
     private final FragmentReceiver receiver;
     private final ControlledFragmentHandler fragments = this::onFragment;
     /** Aeron's thread adds to it. */
@@ -58,10 +58,13 @@ final class ReplyStream implements AutoCloseable
             aeron, CommonContext.IPC_CHANNEL, GroupStreams.chooseForClient(ThreadLocalRandom.current()), receiver);
     }
 
-    /** Subscribes, and waits for the media driver. */
+    /** Subscribes unless it is open, and waits for the media driver. */
     void open()
     {
-        subscription = aeron.addSubscription(channel, streamId, this::onImage, this::onImageLost);
+        if (null == subscription)
+        {
+            subscription = aeron.addSubscription(channel, streamId, this::onImage, this::onImageLost);
+        }
     }
 
     /** Subscribes without waiting, since the driver may be asking for a member's name. Returns whether it is open. */

@@ -10,7 +10,7 @@ import java.net.InetAddress;
  * The UDP address at which a client listens, and the one that it sends to each member. By default it sends this
  * machine's address on the route to the member, so that a client needs only the members' addresses.
  *
- * @param listenChannel of the client's subscription.
+ * @param listenChannel of the client's subscription, unless {@link #listenChannelAt} needs another.
  * @param host          the address for all members, or {@link #BY_ROUTE}.
  */
 public record ResponseAddress(String listenChannel, String host)
@@ -24,9 +24,9 @@ public record ResponseAddress(String listenChannel, String host)
     private static final String ANY_PORT = "0";
     private static final String ANY_V4 = "0.0.0.0";
     private static final String ANY_V6 = "[::]";
-
-    /** Listens for IPv6 at a free port. */
-    static final String V6_CHANNEL = UDP + ANY_V6 + ":" + ANY_PORT;
+    private static final String V6_CHANNEL = UDP + ANY_V6 + ":" + ANY_PORT;
+    private static final String LOOPBACK_V4_CHANNEL = UDP + "127.0.0.1:" + ANY_PORT;
+    private static final String LOOPBACK_V6_CHANNEL = UDP + "[::1]:" + ANY_PORT;
 
     /**
      * Reads a setting that {@link #isRight}.
@@ -76,10 +76,20 @@ public record ResponseAddress(String listenChannel, String host)
         return BY_ROUTE.equals(host);
     }
 
-    /** Whether an address of this machine needs {@link #V6_CHANNEL}, because the client listens only for IPv4. */
-    boolean isDeafAt(final InetAddress local)
+    /**
+     * The channel that takes the replies of a member. By default those over loopback have a port there, so other hosts
+     * cannot reach a client until it turns to a member on a network.
+     *
+     * @param local as in {@link #channelFor}.
+     */
+    String listenChannelAt(final InetAddress local)
     {
-        return local instanceof Inet6Address && listenChannel.startsWith(UDP + ANY_V4);
+        final boolean isV6 = local instanceof Inet6Address;
+        if (isByRoute() && null != local && local.isLoopbackAddress())
+        {
+            return isV6 ? LOOPBACK_V6_CHANNEL : LOOPBACK_V4_CHANNEL;
+        }
+        return isV6 && listenChannel.startsWith(UDP + ANY_V4) ? V6_CHANNEL : listenChannel;
     }
 
     /** Whether a setting says where members reach this client. */

@@ -63,6 +63,17 @@ class ResponseAddressTest
             .findFirst().orElse(null);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "'',127.0.0.1,127.0.0.1:0", "'',::1,[::1]:0", "'',192.0.2.1,0.0.0.0:0", "'',2001:db8::1,[::]:0",
+        "192.0.2.1:4000,127.0.0.1,0.0.0.0:4000"})
+    void shouldListenOnLoopbackForMembersThereUnlessTheUserHasChosen(
+        final String setting, final String local, final String endpoint) throws IOException
+    {
+        assertEquals("aeron:udp?endpoint=" + endpoint,
+            ResponseAddress.of(setting, false).listenChannelAt(InetAddress.getByName(local)));
+    }
+
     @Test
     void shouldTellEachMemberTheAddressOnTheWayToIt() throws IOException
     {
