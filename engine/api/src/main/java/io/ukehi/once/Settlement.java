@@ -1,9 +1,11 @@
 package io.ukehi.once;
 
 /**
- * The final outcome of a {@link RequestKey}. It does not change while the cluster keeps the key, but the cluster may
- * be able to tell it only to a caller that gives the key's time. With security, it says nothing about the same key of
- * a client with another name in its certificate.
+ * The final outcome of a {@link RequestKey}. While the cluster keeps the key, an applied command stays applied and a
+ * barred key stays barred. {@link Forgotten} only says that the cluster cannot prove the outcome for this call. So once
+ * a call without a time has got that answer, later calls may get {@link NeverApplied} and then {@link Forgotten} again,
+ * which does not take the earlier answer back. With security, a settlement says nothing about the same key of a client
+ * with another name in its certificate.
  */
 public sealed interface Settlement
 {

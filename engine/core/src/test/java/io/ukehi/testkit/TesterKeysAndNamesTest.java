@@ -105,6 +105,22 @@ class TesterKeysAndNamesTest
     }
 
     @Test
+    void shouldKeepAKeyBarredWhenItCanNoLongerProveThatItWasNeverApplied()
+    {
+        tester.apply(RequestKey.of("old"), ONE);
+        tester.advance(Duration.ofHours(2));
+        final Instant sent = tester.now();
+        tester.apply(RequestKey.of("as old as the key"), ONE);
+        tester.advance(Duration.ofMinutes(30));
+        assertEquals(new Settlement.Forgotten(), tester.settle(KEY));
+        assertEquals(new Settlement.NeverApplied(), tester.settle(KEY, sent));
+
+        tester.advance(Duration.ofMinutes(45));
+        assertEquals(new Settlement.Forgotten(), tester.settle(KEY, sent));
+        assertThrows(IllegalStateException.class, () -> tester.apply(KEY, ONE));
+    }
+
+    @Test
     void shouldTellASuccessorTheLastNumberAndTheNewestReplyAfterASnapshot()
     {
         assertThrows(IllegalStateException.class, () -> tester.apply(1, ONE));
