@@ -1,6 +1,7 @@
 package io.ukehi.internal.cli.kv;
 
 import io.ukehi.client.ClientContext;
+import io.ukehi.client.ClientTimeoutException;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvEntry;
@@ -117,12 +118,34 @@ final class StoreScan implements AutoCloseable
 
     private long askHowFarAhead(final Pages pages)
     {
-        final long clusterTimeNs = ClusterTime.nowNs(clients.get(groups.indexOf(pages)), timeout);
-        if (0 == clusterTimeNs)
+        final long startNs = System.nanoTime();
+        while (true)
         {
-            throw new IllegalStateException("no leader tells the cluster's time, by which keys expire: try again");
+            final long clusterTimeNs = tryClusterTimeNs(clients.get(groups.indexOf(pages)));
+            if (0 != clusterTimeNs)
+            {
+                return clusterTimeNs - System.nanoTime();
+            }
+            if (Duration.ofNanos(System.nanoTime() - startNs).compareTo(timeout) >= 0)
+            {
+                throw new IllegalStateException("no leader tells the cluster's time, by which keys expire: try again");
+            }
+            // A read waits for the next leader, and finds a member that answers.
+            pages.store.get(found.entry.key());
         }
-        return clusterTimeNs - System.nanoTime();
+    }
+
+    /** Returns 0 if no leader tells it. Leaves most of the timeout for further attempts. */
+    private long tryClusterTimeNs(final UkehiClient client)
+    {
+        try
+        {
+            return ClusterTime.nowNs(client, timeout.dividedBy(4));
+        }
+        catch (final ClientTimeoutException ignore)
+        {
+            return 0;
+        }
     }
 
     @Override
