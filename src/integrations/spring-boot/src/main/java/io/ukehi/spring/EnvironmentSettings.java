@@ -7,10 +7,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
@@ -30,6 +32,8 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 final class EnvironmentSettings
 {
     private static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("ukehi");
+    private static final Set<String> CAN_BE_OFF =
+        Set.of(NodeContext.HTTP_ENDPOINT_PROP_NAME, NodeContext.SECURITY_DIR_PROP_NAME);
 
     private EnvironmentSettings()
     {
@@ -61,11 +65,7 @@ final class EnvironmentSettings
                 final String setting = known.get(letters(name.toString()));
                 if (null != setting)
                 {
-                    // A single value is not bound as a list, which would drop the blanks after its commas.
-                    values.computeIfAbsent(setting, key -> null != source.getConfigurationProperty(name) ?
-                        binder.bind(name, Bindable.of(String.class)).orElse(null) :
-                        binder.bind(name, Bindable.listOf(String.class)).map(list -> String.join(",", list))
-                            .orElse(null));
+                    values.computeIfAbsent(setting, key -> textOf(setting, name, source, binder));
                 }
                 else if (!isShared(source))
                 {
@@ -73,10 +73,27 @@ final class EnvironmentSettings
                 }
             }
         }
-        // YAML reads "off" as false.
-        values.replace("ukehi.http.endpoint", "false", "off");
-        values.replace(NodeContext.SECURITY_DIR_PROP_NAME, "false", "off");
         return values;
+    }
+
+    private static String textOf(
+        final String setting,
+        final ConfigurationPropertyName name,
+        final ConfigurationPropertySource source,
+        final Binder binder)
+    {
+        final ConfigurationProperty single = source.getConfigurationProperty(name);
+        if (null == single)
+        {
+            return binder.bind(name, Bindable.listOf(String.class)).map(list -> String.join(",", list)).orElse(null);
+        }
+        // YAML reads "off" as the Boolean false. A template may produce the text "false" where a value is missing.
+        if (Boolean.FALSE.equals(single.getValue()) && CAN_BE_OFF.contains(setting))
+        {
+            return "off";
+        }
+        // A single value is not bound as a list, which would drop the blanks after its commas.
+        return binder.bind(name, Bindable.of(String.class)).orElse(null);
     }
 
     /** The names without the indexes of lists. A source that cannot list its names is asked for the known ones. */

@@ -70,8 +70,9 @@ class UkehiAutoConfigurationTest
     @Test
     void shouldUnderstandTheOffThatYamlHasMadeFalse()
     {
-        member(1).withPropertyValues("ukehi.http.endpoint=false").run(context ->
-            assertEquals("off", context.getBean(UkehiNode.class).context().httpEndpoint()));
+        final MapPropertySource yaml = new MapPropertySource("yaml", Map.of("ukehi.http.endpoint", false));
+        member(1).withInitializer(context -> context.getEnvironment().getPropertySources().addFirst(yaml))
+            .run(context -> assertEquals("off", context.getBean(UkehiNode.class).context().httpEndpoint()));
     }
 
     @Test
@@ -174,6 +175,17 @@ class UkehiAutoConfigurationTest
         environment.getPropertySources().addLast(new MapPropertySource("file", Map.of("ukehi.security.dir", false)));
         ConfigurationPropertySources.attach(environment);
         assertEquals("off", EnvironmentSettings.of(environment).get("ukehi.security.dir"));
+    }
+
+    @Test
+    void shouldNotSwitchSecurityOffForTheFalseOfATemplate()
+    {
+        final StandardEnvironment environment = new StandardEnvironment();
+        environment.getPropertySources().replace("systemEnvironment",
+            new SystemEnvironmentPropertySource("systemEnvironment", Map.of("UKEHI_SECURITY_DIR", "false")));
+        environment.getPropertySources().addLast(new MapPropertySource("file", Map.of("ukehi.security.dir", false)));
+        ConfigurationPropertySources.attach(environment);
+        assertEquals("false", EnvironmentSettings.of(environment).get("ukehi.security.dir"));
     }
 
     @Test
