@@ -78,6 +78,12 @@ else
 fi
 
 on 1 "$(block bash 'ukehi certificates')"
+on 2 'stat -c "%a %U:%G" /etc/ukehi/security'
+if grep -qx '750 root:ukehi' said.txt; then
+    good "other users cannot enter the directory of the key"
+else
+    bad "the directory of the key: $(cat said.txt)"
+fi
 for id in 1 2 3; do
     block properties ukehi.members | sed "s/^ukehi.member.id=1/ukehi.member.id=$id/" |
         ssh "host$id" 'cat > /etc/ukehi/node.properties'

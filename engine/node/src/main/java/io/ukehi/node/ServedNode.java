@@ -145,6 +145,7 @@ record ServedNode(
         {
             return null;
         }
+        HttpToken.closeToOthers(context.httpToken());
         final InetSocketAddress address =
             HttpAddress.parse(context.httpEndpoint(), context.own().clientPort());
         try

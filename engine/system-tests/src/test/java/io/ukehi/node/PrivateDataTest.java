@@ -64,14 +64,17 @@ class PrivateDataTest
 
     @Test
     @DisabledOnOs(OS.WINDOWS)
-    void shouldCloseAMembersKeyToOtherUsers() throws Exception
+    void shouldCloseAMembersKeyAndTokenToOtherUsers() throws Exception
     {
         Tool.run(0, "certificates", directory.resolve("pki").toString(), "cluster:member");
         final Path key = directory.resolve("pki/cluster/tls.key");
+        final Path token = key.resolveSibling("http.token");
         Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r--r--"));
-        new TestCluster(directory, 1).settings(context -> context.securityDirectoryName(key.getParent().toString()))
-            .start().close();
+        Files.setPosixFilePermissions(token, PosixFilePermissions.fromString("rw-r--r--"));
+        new TestCluster(directory, 1).settings(context -> context.securityDirectoryName(key.getParent().toString())
+            .httpEndpoint("localhost").httpToken("@" + token)).start().close();
         assertEquals("rw-r-----", PosixFilePermissions.toString(Files.getPosixFilePermissions(key)));
+        assertEquals("rw-r-----", PosixFilePermissions.toString(Files.getPosixFilePermissions(token)));
     }
 
     @Test

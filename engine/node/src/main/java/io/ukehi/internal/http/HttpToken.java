@@ -1,6 +1,7 @@
 package io.ukehi.internal.http;
 
 import io.ukehi.internal.os.FileErrors;
+import io.ukehi.internal.os.FileOwners;
 import io.ukehi.internal.os.TextFile;
 import io.ukehi.internal.settings.TypedText;
 import java.io.IOException;
@@ -150,6 +151,16 @@ public final class HttpToken
         return MessageDigest.isEqual(
             TypedText.unquoted(token).getBytes(StandardCharsets.UTF_8),
             TypedText.unquoted(given).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Takes the rights to the token's file from other users, if the setting names a file. */
+    public static void closeToOthers(final String setting)
+    {
+        final Path file = null == setting ? null : fileOf(setting);
+        if (null != file)
+        {
+            FileOwners.closeToOthers(file);
+        }
     }
 
     /** Null if the setting is the token itself. */
