@@ -54,6 +54,8 @@ import org.agrona.Strings;
 /** Checks the settings of a {@link NodeContext} against each other, and sets the defaults that depend on others. */
 final class SettingsCheck
 {
+    private static final String DEFAULT_PARENT = "ukehi-data";
+
     private final NodeContext context;
     private final Settings settings;
     private final List<String> problems;
@@ -157,11 +159,11 @@ final class SettingsCheck
             return;
         }
         final Path directory = Path.of(context.dataDirectoryName()).toAbsolutePath();
-        final boolean isRelative = !Path.of(context.dataDirectoryName()).isAbsolute();
-        if (isRelative && !Files.exists(directory.resolve(IdentityFile.FILE_NAME)))
+        final boolean isDefault = Path.of(context.dataDirectoryName()).startsWith(DEFAULT_PARENT);
+        if (isDefault && !Files.exists(directory.resolve(IdentityFile.FILE_NAME)))
         {
-            problems.add(DATA_DIR.property() + " is not set, or is relative, and " + directory + " has no data. That " +
-                "place changes with the working directory, so a member at a network address needs an absolute path");
+            problems.add(DATA_DIR.property() + " has its default, and " + directory + " has no data. That place " +
+                "changes with the working directory, so give a member at a network address an absolute path");
         }
         final String fileSystem =
             Platform.fileSystemOf(Stream.iterate(directory, Path::getParent).filter(Files::exists).findFirst().get());
@@ -188,7 +190,7 @@ final class SettingsCheck
     {
         if (Strings.isEmpty(context.dataDirectoryName()))
         {
-            context.dataDirectoryName("ukehi-data" + File.separator + "node-" + context.memberId());
+            context.dataDirectoryName(DEFAULT_PARENT + File.separator + "node-" + context.memberId());
         }
         if (context.groups() > 1)
         {

@@ -73,9 +73,7 @@ class ExposureTest
     {
         final NodeContext context = at("192.0.2.1").securityDirectoryName("off").dataDirectoryName(null);
         final String message = assertThrows(ConfigurationException.class, context::conclude).getMessage();
-        assertTrue(message.contains("ukehi.data.dir is not set"), message);
-        assertThrows(ConfigurationException.class,
-            at("192.0.2.1").securityDirectoryName("off").dataDirectoryName("data")::conclude);
+        assertTrue(message.contains("ukehi.data.dir has its default"), message);
         at("localhost").dataDirectoryName(null).conclude();
     }
 

@@ -60,7 +60,7 @@ final class SuccessionMember extends ServingMember
     protected ReplicaLimits limits()
     {
         // The sessions that the client gives up must expire.
-        return smallLimits(64).withSessions(new SessionLimits(4, 10_000 * SimClock.MS, 4, 1024, 1024));
+        return smallLimits(64).withSessions(new SessionLimits(16, 60_000 * SimClock.MS, 4, 1024, 1024));
     }
 
     @Override

@@ -39,6 +39,8 @@ public final class Successions extends SteppedCluster<SuccessionMember>
     private static final long STEP_NS = 50 * SimClock.MS;
     private static final int SECOND_STEPS = 20;
     private static final int PATIENCE_STEPS = 3_000;
+    /** Less than the time after which a client gives up a session by itself. */
+    private static final int REPLY_STEPS = 25 * SECOND_STEPS;
     private static final int BEYOND_WAIT_STEPS = (int)(3 * SuccessionMember.WAIT_NS / STEP_NS);
 
     final Map<String, PerfectPort> ports = new HashMap<>();
@@ -110,7 +112,7 @@ public final class Successions extends SteppedCluster<SuccessionMember>
         for (int left = random.between(1, 30); left > 0; left--)
         {
             final long before = acknowledged;
-            await(() -> acknowledged > before, PATIENCE_STEPS, "the client follows its own cluster, or a restored one");
+            await(() -> acknowledged > before, REPLY_STEPS, "the client follows its own cluster, or a restored one");
         }
         isLoaded = false;
         await(() -> !isAnswerDue, PATIENCE_STEPS, "each command ends");
