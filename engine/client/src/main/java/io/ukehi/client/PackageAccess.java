@@ -64,6 +64,12 @@ final class PackageAccess extends ClientAccess<ClientContext, AsyncClient>
     }
 
     @Override
+    public long lastSessionId(final AutoCloseable client)
+    {
+        return ((UkehiClient)client).lastSessionId();
+    }
+
+    @Override
     public <P> P proxyCalls(final AutoCloseable client, final Class<P> proxyClass)
     {
         return proxyClass.cast(((UkehiClient)client).proxyCalls());

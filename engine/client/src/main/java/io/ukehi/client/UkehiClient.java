@@ -193,6 +193,11 @@ public final class UkehiClient implements AutoCloseable
         operator = new OperatorCalls(core, calls);
     }
 
+    long lastSessionId()
+    {
+        return life.lastId();
+    }
+
     ProxyCalls proxyCalls()
     {
         return new ProxyCalls(core, calls.explanations());

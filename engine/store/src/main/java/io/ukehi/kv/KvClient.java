@@ -1,8 +1,13 @@
 package io.ukehi.kv;
 
+import io.ukehi.client.AsyncClient;
+import io.ukehi.client.ClientContext;
+import io.ukehi.client.ClientTimeoutException;
+import io.ukehi.client.CommandRejectedException;
 import io.ukehi.client.ReplyListener;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.client.UkehiClientException;
+import io.ukehi.internal.client.link.ClientAccess;
 import io.ukehi.once.RequestKey;
 import io.ukehi.push.Position;
 import io.ukehi.raft.ReadConsistency;
@@ -11,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
 import org.agrona.DirectBuffer;
@@ -523,15 +529,57 @@ public final class KvClient
         {
             return null;
         }
-        keyBuffer.wrap(key);
-        requestLease(KvCodec.encodeAcquire(command(), 0, keyBuffer, 0, key.length, leaseNs), leaseNs);
-        if (KvStatus.OK != checkStatus(KvStatus.OK, KvStatus.HELD))
+        if (!take(name, key, leaseNs, other))
         {
             return null;
         }
         final KvLock lock = lock(name);
         grants.onAcquired(lock, requestKey, leaseNs, nowNs());
         return null != other && other.lock().token() == lock.token() ? null : lock;
+    }
+
+    /** Returns whether the client's session has the lock now. The last reply then describes it. */
+    private boolean take(final String name, final byte[] key, final long leaseNs, final KvGrants.Grant other)
+    {
+        keyBuffer.wrap(key);
+        final int length = KvCodec.encodeAcquire(command(), 0, keyBuffer, 0, key.length, leaseNs);
+        if (null != requestKey)
+        {
+            // A repetition with the key gets the first reply, in any session.
+            requestLease(length, leaseNs);
+            return KvStatus.OK == checkStatus(KvStatus.OK, KvStatus.HELD);
+        }
+        boolean isTaken = requestOrDoubt(name, length, leaseNs, KvStatus.HELD);
+        final long token = reply.version();
+        final Set<Long> sessions = grants.doubtfulSessions(name);
+        if (!isTaken && !sessions.isEmpty() && (null == other || other.lock().token() != token) &&
+            isStored(key, token) && sessions.contains(KvLocks.session(reply.buffer(), reply.valueOffset())))
+        {
+            // The lock has outlived an earlier session of this client, and no caller has got its token.
+            keyBuffer.wrap(key);
+            final int renewal = KvCodec.encodeRenew(command(), 0, keyBuffer, 0, key.length, token, leaseNs);
+            isTaken = requestOrDoubt(name, renewal, leaseNs, KvStatus.NOT_HELD);
+        }
+        grants.onKnown(name);
+        return isTaken;
+    }
+
+    private boolean requestOrDoubt(final String name, final int length, final long leaseNs, final int refusal)
+    {
+        try
+        {
+            requestLease(length, leaseNs);
+        }
+        catch (final CommandRejectedException | ClientTimeoutException | KvException notApplied)
+        {
+            throw notApplied;
+        }
+        catch (final RuntimeException ex)
+        {
+            grants.onUnknown(name, ClientAccess.of(ClientContext.class, AsyncClient.class).lastSessionId(client));
+            throw ex;
+        }
+        return KvStatus.OK == checkStatus(KvStatus.OK, refusal);
     }
 
     private boolean isStored(final byte[] key, final long token)

@@ -4,7 +4,9 @@ import io.ukehi.client.UkehiClient;
 import io.ukehi.once.RequestKey;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.WeakHashMap;
 
 /**
@@ -31,6 +33,8 @@ final class KvGrants
     }
 
     private final Map<String, Grant> grants = new HashMap<>();
+    /** By the name of a lock: the sessions that may have it by a command whose outcome is unknown. */
+    private final Map<String, Set<Long>> doubts = new HashMap<>();
     private int sweepSize = MIN_SWEEP_SIZE;
 
     static KvGrants of(final UkehiClient client)
@@ -43,6 +47,22 @@ final class KvGrants
     {
         final Grant grant = grants.get(name);
         return null == grant || null != key && key.equals(grant.key) ? null : grant;
+    }
+
+    void onUnknown(final String name, final long sessionId)
+    {
+        doubts.computeIfAbsent(name, unused -> new HashSet<>()).add(sessionId);
+    }
+
+    /** The sessions of this client that may have a lock of which no caller knows. */
+    Set<Long> doubtfulSessions(final String name)
+    {
+        return doubts.getOrDefault(name, Set.of());
+    }
+
+    void onKnown(final String name)
+    {
+        doubts.remove(name);
     }
 
     void onAcquired(final KvLock lock, final RequestKey key, final long leaseNs, final long nowNs)

@@ -70,7 +70,7 @@ record KvLockCommands(KvStateMachine store, KvLocks locks, KvCommandDecoder comm
         long lock = locks.find(session);
         while (Arena.NULL != lock)
         {
-            if (areLeasesKept && TreeRecord.isExpiring(store.arena().chunk(lock), Arena.offset(lock)))
+            if (areLeasesKept && expiresWithItsLease(lock))
             {
                 lock = locks.findNext(session);
             }
@@ -80,6 +80,13 @@ record KvLockCommands(KvStateMachine store, KvLocks locks, KvCommandDecoder comm
                 lock = locks.find(session);
             }
         }
+    }
+
+    /** In old logs, a put may have copied a lock with a time to live. Such a copy ends with its session. */
+    private boolean expiresWithItsLease(final long lock)
+    {
+        final long expiryNs = TreeRecord.expiryNs(store.arena().chunk(lock), Arena.offset(lock));
+        return 0 != expiryNs && expiryNs == locks.leaseEndNs(lock);
     }
 
     private boolean isHolder(final long record, final CommandHeader header)

@@ -68,6 +68,12 @@ final class KvLocks
         return isLock(buffer, offset, length) && token == buffer.getLong(offset + TOKEN_OFFSET, LITTLE_ENDIAN);
     }
 
+    /** The session in a value that is a lock. */
+    static long session(final DirectBuffer buffer, final int offset)
+    {
+        return buffer.getLong(offset + SESSION_OFFSET, LITTLE_ENDIAN);
+    }
+
     long session(final long record)
     {
         return get(record, SESSION_OFFSET);

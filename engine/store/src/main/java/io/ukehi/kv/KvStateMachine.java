@@ -93,8 +93,6 @@ public final class KvStateMachine implements StateMachine
     private long hashSum = 0;
     /** Highest version of any record that was ever written. */
     private long lastVersion = 0;
-    /** The version in force, for callbacks without a header. */
-    private int rulesVersion = 0;
 
     /**
      * Creates a store that may use all direct memory of this process, or its share if the member has several groups.
@@ -171,12 +169,6 @@ public final class KvStateMachine implements StateMachine
     public int rulesVersion()
     {
         return WHOLE_LEASE_RULES;
-    }
-
-    @Override
-    public void onRulesVersion(final int version)
-    {
-        rulesVersion = version;
     }
 
     @Override
@@ -286,19 +278,18 @@ public final class KvStateMachine implements StateMachine
         return true;
     }
 
-    /** Releases the locks of a session that its client has closed. */
+    /** Only a wrapper calls this. It does not tell why the session has ended, so every lease lasts. */
     @Override
     public void onSessionClosed(final long sessionId, final long clusterTimeNs)
     {
-        onSessionClosed(sessionId, clusterTimeNs, SessionEnd.CLOSED_BY_CLIENT);
+        onSessionClosed(sessionId, clusterTimeNs, SessionEnd.EXPIRED);
     }
 
     /** Unless the client has closed the session, its program may still rely on its locks, so those stay. */
     @Override
     public void onSessionClosed(final long sessionId, final long clusterTimeNs, final SessionEnd reason)
     {
-        final boolean areLeasesKept = SessionEnd.CLOSED_BY_CLIENT != reason && rulesVersion >= WHOLE_LEASE_RULES;
-        lockCommands.onSessionClosed(sessionId, areLeasesKept);
+        lockCommands.onSessionClosed(sessionId, SessionEnd.CLOSED_BY_CLIENT != reason);
         expiry.setTimer();
     }
 

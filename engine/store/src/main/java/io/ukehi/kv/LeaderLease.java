@@ -25,7 +25,8 @@ import java.util.concurrent.TimeUnit;
  * shorter than the cluster's, because clocks differ. It is renewed after a third of its time, or of
  * {@code ukehi.session.timeout} if that is shorter. It ends at once when the client is closed. A call that times out
  * does not end it. The client's clock limits the lease too, so a program that passes milliseconds or an old time does
- * not trust it for longer.
+ * not trust it for longer. While the store's state machine version is below 3, the lease counts for at most one session
+ * timeout, and ends with the session.
  * <p>
  * In three cases the holder cannot learn in time that it has lost the lock: somebody has broken it, the cluster
  * was restored, or cluster time has followed a wrong wall clock after all members were down. Then only the token
@@ -101,13 +102,16 @@ public final class LeaderLease
         {
             return isHeld(nowNs);
         }
-        final KvLock lock = null == unreleased ? acquire() : store.renew(unreleased, leaseNs);
-        unreleased = lock;
+        final long timeoutNs = client.sessionTimeoutNs();
+        final long grantedNs = hold(timeoutNs);
+        final KvLock lock = unreleased;
         // An old version of the store grants a short lease too, and frees it with the session. The reply may have come
         // together with the end of that.
-        final long sessionId = leaseNs > client.sessionTimeoutNs() ? ANY_SESSION : client.sessionId();
-        final long trustNs = leaseNs - leaseNs / DRIFT_PART;
-        final long renewalNs = Math.min(leaseNs, client.sessionTimeoutNs()) / RENEWALS;
+        final boolean isWhole = grantedNs > timeoutNs;
+        final long sessionId = isWhole ? ANY_SESSION : client.sessionId();
+        final long safeNs = isWhole ? grantedNs : Math.min(grantedNs, client.sessionTimeoutNs());
+        final long trustNs = safeNs - safeNs / DRIFT_PART;
+        final long renewalNs = Math.min(safeNs, client.sessionTimeoutNs()) / RENEWALS;
         held = null == lock || 0 == sessionId ? null : new Held(lock, sessionId, nowNs + trustNs, askedNs + trustNs);
         dueNs = nowNs + Math.min(renewalNs, null == held ? MAX_RETRY_NS : Long.MAX_VALUE);
         clientDueNs = askedNs + (dueNs - nowNs);
@@ -127,17 +131,42 @@ public final class LeaderLease
         return null == store.get(name);
     }
 
-    private KvLock acquire()
+    /** Acquires or renews the lock. Returns the lease for which the store has answered. */
+    private long hold(final long timeoutNs)
+    {
+        try
+        {
+            request(leaseNs);
+            return leaseNs;
+        }
+        catch (final KvException ex)
+        {
+            if (KvStatus.MALFORMED != ex.status() || leaseNs <= timeoutNs)
+            {
+                throw ex;
+            }
+            // An old version of the store keeps a lock for only one session timeout.
+            request(timeoutNs);
+            return timeoutNs;
+        }
+    }
+
+    private void request(final long wantedNs)
+    {
+        unreleased = null == unreleased ? acquire(wantedNs) : store.renew(unreleased, wantedNs);
+    }
+
+    private KvLock acquire(final long wantedNs)
     {
         final boolean wasPerhapsAcquired = isPerhapsAcquired;
         isPerhapsAcquired = true;
         try
         {
-            unreleased = store.acquire(name, leaseNs);
+            final KvLock lock = store.acquire(name, wantedNs);
             isPerhapsAcquired = false;
-            return unreleased;
+            return lock;
         }
-        catch (final UkehiClientException ex)
+        catch (final UkehiClientException | KvException ex)
         {
             isPerhapsAcquired = wasPerhapsAcquired || ex instanceof OutcomeUnknownException;
             throw ex;
@@ -177,7 +206,7 @@ public final class LeaderLease
         if (isPerhapsAcquired)
         {
             // A release needs the token. A caller whose outcome was unknown gets it by acquiring the lock again.
-            acquire();
+            hold(client.sessionTimeoutNs());
         }
         if (null != unreleased)
         {

@@ -15,6 +15,7 @@ import io.ukehi.client.UkehiClientException;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.once.RequestKey;
+import io.ukehi.statemachine.SessionEnd;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -172,6 +174,86 @@ class KvClientTest
         cluster.node(1).handler = applier;
         assertEquals(token, kv.acquire("a", KvCodec.MAX_LEASE_NS).token());
         assertNull(kv.acquire("a", KvCodec.MAX_LEASE_NS));
+    }
+
+    /** The store applies these commands, counted from 1, but their session expires before a reply has arrived. */
+    private void loseSessionAtCommands(final int... numbers)
+    {
+        final KvHarness harness = applier.harness;
+        harness.rulesVersion = KvStateMachine.WHOLE_LEASE_RULES;
+        cluster.node(1).handler = (node, correlationId, buffer, offset, length) ->
+        {
+            if (node.hasEndedSession)
+            {
+                node.reject(correlationId, ReplyCode.SESSION_LOST);
+                return;
+            }
+            harness.session = kv.client().sessionId();
+            if (IntStream.of(numbers).noneMatch(number -> number == harness.index() + 1))
+            {
+                applier.onCommand(node, correlationId, buffer, offset, length);
+                return;
+            }
+            harness.apply(buffer, offset, length);
+            harness.store.onSessionClosed(harness.session, 0, SessionEnd.EXPIRED);
+            node.hasEndedSession = true;
+        };
+    }
+
+    @Test
+    void shouldGiveALockOnceWhenItsRepliesWereLostWithTheirSessions()
+    {
+        loseSessionAtCommands(1, 3);
+        assertThrows(OutcomeUnknownException.class, () -> kv.acquire("a", KvCodec.MAX_LEASE_NS));
+        final long token = applier.harness.fencingToken();
+        assertThrows(OutcomeUnknownException.class, () -> kv.acquire("a", KvCodec.MAX_LEASE_NS));
+        assertEquals(token, new KvClient(kv.client()).acquire("a", KvCodec.MAX_LEASE_NS).token());
+        assertNull(kv.acquire("a", KvCodec.MAX_LEASE_NS));
+    }
+
+    @Test
+    void shouldReleaseALeaseWhoseReplyWasLostWithItsSession()
+    {
+        loseSessionAtCommands(1);
+        final LeaderLease lease = new LeaderLease(kv, "a", KvCodec.MAX_LEASE_NS);
+        assertThrows(OutcomeUnknownException.class, () -> lease.doWork(0));
+        lease.release();
+        assertNull(kv.get("a"));
+    }
+
+    @Test
+    void shouldLeaveALockAloneAfterAnUnknownOutcomeIfAnotherCallerOrClientHasIt()
+    {
+        loseSessionAtCommands(2, 5);
+        // By the client's clock this lease is over at once, so the second caller sends a command.
+        final KvLock lock = kv.acquire("a", 1);
+        assertThrows(OutcomeUnknownException.class, () -> kv.acquire("a", 1));
+        assertNull(kv.acquire("a", 1));
+
+        final KvHarness harness = applier.harness;
+        harness.session = 7;
+        harness.apply(KvCodec.encodeAcquire(harness.command, 0, new UnsafeBuffer(bytes("b")), 0, 1, 1));
+        assertThrows(OutcomeUnknownException.class, () -> kv.acquire("b", 1));
+        assertNull(kv.acquire("b", 1));
+        assertTrue(kv.release(lock));
+    }
+
+    @Test
+    void shouldTrustALongLeaseForOneSessionTimeoutUntilTheStoreKeepsItWhole()
+    {
+        final long timeoutNs = kv.client().sessionTimeoutNs();
+        applier.harness.rulesVersion = KvStateMachine.WHOLE_LEASE_RULES - 1;
+        final LeaderLease lease = new LeaderLease(kv, "a", KvCodec.MAX_LEASE_NS);
+        assertTrue(lease.doWork(0));
+        assertFalse(lease.isHeld(timeoutNs));
+        final long token = lease.token();
+        assertTrue(lease.doWork(timeoutNs));
+        assertFalse(lease.isHeld(2 * timeoutNs));
+
+        applier.harness.rulesVersion = KvStateMachine.WHOLE_LEASE_RULES;
+        assertTrue(lease.doWork(2 * timeoutNs));
+        assertTrue(lease.isHeld(3 * timeoutNs));
+        assertEquals(token, lease.token());
     }
 
     /** The fake cluster's time stands still until the test moves it, so the client's clock is far ahead of it. */

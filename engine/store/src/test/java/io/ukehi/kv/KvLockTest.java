@@ -273,7 +273,6 @@ class KvLockTest
     private static void useWholeLeases(final KvHarness harness)
     {
         harness.rulesVersion = KvStateMachine.WHOLE_LEASE_RULES;
-        harness.store.onRulesVersion(harness.rulesVersion);
     }
 
     @ParameterizedTest
@@ -305,6 +304,30 @@ class KvLockTest
         kv.store.onSessionClosed(8, 0, SessionEnd.CLOSED_BY_CLIENT);
         assertEquals(KvStatus.OK, acquire(9));
         assertEquals(KvStatus.OK, release(10, kv.reply.version()));
+    }
+
+    @Test
+    void shouldLastForItsLeaseWhenAWrapperForwardsNeitherTheVersionNorWhyASessionEnds()
+    {
+        kv.rulesVersion = KvStateMachine.WHOLE_LEASE_RULES;
+        acquire(7);
+        kv.store.onSessionClosed(7, 0, SessionEnd.EXPIRED);
+        assertEquals(KvStatus.HELD, acquire(8));
+        kv.store.onSessionClosed(7, 0);
+        assertEquals(KvStatus.HELD, acquire(8));
+    }
+
+    /** Old logs must replay to the same state. */
+    @Test
+    void shouldEndWithItsSessionIfItIsACopyWithATimeToLive()
+    {
+        acquire(7);
+        final byte[] value = new byte[KvLocks.LENGTH];
+        kv.get(NAME);
+        kv.reply.buffer().getBytes(kv.reply.valueOffset(), value);
+        assertEquals(KvStatus.OK, kv.commit(new KvTransaction().put("copy".getBytes(UTF_8), value, 2 * LEASE)));
+        kv.store.onSessionClosed(7, 0, SessionEnd.EXPIRED);
+        assertEquals(0, kv.store.size());
     }
 
     /** A lock of the earlier version stays in the store after its lease. */

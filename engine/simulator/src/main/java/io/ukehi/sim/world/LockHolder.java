@@ -70,7 +70,8 @@ final class LockHolder
     private void useLock(final KvClient store)
     {
         final long beganNs = world.timeNs();
-        final boolean isAnswered = program.commands(1, 0,
+        // After an unknown outcome, an acquisition may read the lock and renew it.
+        final boolean isAnswered = program.commands(2, 2,
             () -> lock = null == lock ? store.acquire(NAME, leaseNs) : store.renew(lock, leaseNs));
         if (isAnswered && null != lock)
         {
@@ -85,12 +86,12 @@ final class LockHolder
         isOfClosedClient = false;
         if (!isWorking() && program.happens(20))
         {
-            // It takes two commands after one with an unknown outcome.
-            program.commands(2, 0, lease::release);
+            // It takes up to three commands after one with an unknown outcome.
+            program.commands(3, 2, lease::release);
             return;
         }
         final long beganNs = world.timeNs();
-        if (program.commands(1, 1, () -> lease.doWork(program.host.nanoTime())) && world.timeNs() > beganNs &&
+        if (program.commands(2, 3, () -> lease.doWork(program.host.nanoTime())) && world.timeNs() > beganNs &&
             LeaderLease.NO_TOKEN != lease.token())
         {
             // Work that it began before a leap does not count as trust in this lease.

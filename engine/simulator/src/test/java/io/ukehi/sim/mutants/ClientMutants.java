@@ -24,7 +24,7 @@ final class ClientMutants
                 "(ANY_SESSION == now.sessionId ? State.CLOSED != client.state() : now.sessionId == client.sessionId())",
                 "true"),
             new Mutant("a client's lease ends with a session that expires", 68, "kv/KvStateMachine",
-                "SessionEnd.CLOSED_BY_CLIENT != reason && rulesVersion >= WHOLE_LEASE_RULES;", "false;"),
+                "SessionEnd.CLOSED_BY_CLIENT != reason", "false"),
             new Mutant("a client's lease ends with a session that it abandons", 68,
                 "internal/statemachine/SessionApplier", "isAbandoned ? SessionEnd.EXPIRED : ", ""),
             new Mutant("a future's own timeout does not end the wait for the reply", 110,

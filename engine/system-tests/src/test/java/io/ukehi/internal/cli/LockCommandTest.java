@@ -12,8 +12,10 @@ import io.ukehi.client.UkehiClient;
 import io.ukehi.fencing.FencingToken;
 import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvLock;
+import io.ukehi.kv.KvStateMachine;
 import io.ukehi.kv.LeaderLease;
 import io.ukehi.node.UkehiNode;
+import io.ukehi.statemachine.ForwardingStateMachine;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,6 +85,24 @@ class LockCommandTest
         }
         assertEquals(0, lock(10, "touch " + file));
         assertTrue(Files.exists(file));
+    }
+
+    @Test
+    void shouldRunTheCommandWithALongLeaseWhileTheStoreHasAnEarlierVersion() throws Exception
+    {
+        node.close();
+        final LocalMembers local = new LocalMembers(1);
+        node = LocalMembers.lead(local.context(1, directory.resolve("earlier"))
+            .stateMachine(new ForwardingStateMachine(new KvStateMachine())
+            {
+                @Override
+                public int rulesVersion()
+                {
+                    return 2;
+                }
+            }));
+        assertEquals(7, RootCommand.run(
+            "lock", "-e", local.endpoints(), "--timeout", "10", "--lease", "60", "venue", "--", "sh", "-c", "exit 7"));
     }
 
     /** The waiting program's clock stands still, so that its next attempt does not become due by itself. */

@@ -101,7 +101,7 @@ final class LockCommand implements Callable<Integer>
             MarkedProcesses processes = new MarkedProcesses(builder))
         {
             // A renewal may wait for longer than the lease lasts, so another thread ends the command.
-            final long graceNs = graceNs();
+            final long graceNs = graceNs(closing);
             final FutureTask<Boolean> watch = new FutureTask<>(() -> watch(processes, stop, lease, graceNs));
             final Thread watcher = new Thread(watch, "ukehi-lock");
             watcher.start();
@@ -154,9 +154,10 @@ final class LockCommand implements Callable<Integer>
         return isHeld;
     }
 
-    private long graceNs()
+    /** An old version of the store grants no lease above the session timeout. */
+    private long graceNs(final UkehiClient client)
     {
-        final long leaseNs = TimeUnit.SECONDS.toNanos(leaseSeconds);
+        final long leaseNs = Math.min(TimeUnit.SECONDS.toNanos(leaseSeconds), client.sessionTimeoutNs());
         return Math.min(leaseNs / GRACE_PART, TimeUnit.MILLISECONDS.toNanos(GRACE_MS));
     }
 
@@ -166,19 +167,19 @@ final class LockCommand implements Callable<Integer>
         final long deadlineNs = System.nanoTime() + cluster.timeoutNs();
         final LeaderLease lease = leases.get();
         UkehiClientException problem = hold(client, lease);
-        while (!lasts(lease) && System.nanoTime() - deadlineNs < 0)
+        while (!lasts(client, lease) && System.nanoTime() - deadlineNs < 0)
         {
             Thread.sleep(POLL_MS);
             problem = hold(client, lease);
         }
-        if (lasts(lease))
+        if (lasts(client, lease))
         {
             return lease;
         }
         // A new lease asks at once, so the message does not rest on an old answer.
         final LeaderLease last = leases.get();
         problem = null == problem ? hold(client, last) : problem;
-        if (lasts(last))
+        if (lasts(client, last))
         {
             return last;
         }
@@ -186,9 +187,9 @@ final class LockCommand implements Callable<Integer>
             "the lock \"" + name + "\" was not acquired in time: " + problem.getMessage());
     }
 
-    private boolean lasts(final LeaderLease lease)
+    private boolean lasts(final UkehiClient client, final LeaderLease lease)
     {
-        return lease.isHeld(System.nanoTime() + 2 * graceNs());
+        return lease.isHeld(System.nanoTime() + 2 * graceNs(client));
     }
 
     /** Returns null if the cluster has answered, or was not asked. */

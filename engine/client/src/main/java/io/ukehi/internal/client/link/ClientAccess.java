@@ -76,6 +76,9 @@ public abstract class ClientAccess<C, A>
     /** Begins to close a client, and returns what tells whether it has ended. */
     public abstract BooleanSupplier beginClose(A client);
 
+    /** The latest session of a {@code UkehiClient}, also after its end. */
+    public abstract long lastSessionId(AutoCloseable client);
+
     /** The {@code ProxyCalls} of a {@code UkehiClient}. This package can name neither class. */
     public abstract <P> P proxyCalls(AutoCloseable client, Class<P> proxyClass);
 }

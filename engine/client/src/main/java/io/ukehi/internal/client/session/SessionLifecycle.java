@@ -104,6 +104,7 @@ public final class SessionLifecycle
     private State state = State.NONE;
     private long id = NO_ID;
     private volatile long ownedId = NO_ID;
+    private long lastId = NO_ID;
     private long timeoutNs = TIMEOUT_DEFAULT_NS;
 
     private static void on(final Event event, final State next, final State... from)
@@ -131,6 +132,7 @@ public final class SessionLifecycle
         if (isOpen())
         {
             id = sessionId;
+            lastId = sessionId;
             ownedId = isOwned ? id : NO_ID;
             timeoutNs = sessionTimeoutNs;
         }
@@ -183,6 +185,12 @@ public final class SessionLifecycle
     public long ownedId()
     {
         return ownedId;
+    }
+
+    /** The id of the latest session, also after its end; {@link #NO_ID} before the first. */
+    public long lastId()
+    {
+        return lastId;
     }
 
     /** The session timeout: the cluster ends the session of a client that is silent for so long. */
