@@ -110,7 +110,7 @@ class ArchitectureTest
         "internal.snapshot,     'log internal.storage', 'agrona'",
         "internal.inspect,      'log internal.storage internal.segment internal.legacy internal.log " +
             "internal.raft', 'agrona'",
-        "internal.backup,       'internal.snapshot', ''",
+        "internal.backup,       'internal.snapshot internal.raft', 'agrona'",
         "internal.archive,      'log internal.storage internal.segment internal.log internal.snapshot " +
             "internal.backup internal.raft internal.inspect fencing', 'agrona'",
         "internal.raft,         'raft internal.legacy', 'agrona'",
@@ -582,9 +582,9 @@ class ArchitectureTest
     @FieldSource("RULES_AND_STATE")
     void shouldSynchroniseNowhere(final String part) throws IOException
     {
-        // No node runs a KvClient: threads of an application share it.
+        // No node runs a KvClient or its KvGrants: threads of an application share them.
         methods().that().areDeclaredInClassesThat().resideInAPackage(packageOf(part))
-            .and().areNotDeclaredIn(KvClient.class)
+            .and().areNotDeclaredIn(KvClient.class).and().areNotDeclaredIn("io.ukehi.kv.KvGrants")
             .should().notHaveModifier(JavaModifier.SYNCHRONIZED)
             .check(ENGINE);
         // A synchronized block is in no table of a class, so it is looked for in the source.
@@ -594,7 +594,8 @@ class ArchitectureTest
         for (final Path file : files)
         {
             final String code = Files.readString(file).replaceAll("(?s)/\\*.*?\\*/|//[^\n]*", "");
-            assertEquals(file.endsWith("KvClient.java"), code.contains("synchronized"), file::toString);
+            assertEquals(file.endsWith("KvClient.java") || file.endsWith("KvGrants.java"),
+                code.contains("synchronized"), file::toString);
         }
     }
 }

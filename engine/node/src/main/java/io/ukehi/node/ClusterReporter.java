@@ -77,7 +77,7 @@ final class ClusterReporter implements ClusterListener
     @Override
     public void onOnlyCopies(final boolean isByClock)
     {
-        report.accept("the data directories of member " + memberId + " and of most voters are copies, so commands " +
+        report.accept("member " + memberId + " is one of a majority whose data directories are copies, so commands " +
             "after the time of the copies may be lost. The cluster goes on as after a restore, and tells the " +
             "readers that have seen such commands" + (isByClock ? "" : ". The clocks do not fit the terms in the " +
             "data, so set them: fencing tokens and unique ids may have been given before"));

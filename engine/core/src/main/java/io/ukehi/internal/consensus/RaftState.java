@@ -111,7 +111,8 @@ final class RaftState
             // A term is durable before any of its entries is written. So one of the two files is wrong.
             throw new IllegalStateException("the log of member " + nodeId + " has an entry of term " + log.lastTerm() +
                 ", but its file \"hard-state\" has only term " + term + ". They are from different times, as after a " +
-                "restore of single files. Restore the whole data directory, or replace the member");
+                "restore of single files. Empty the data directory before you put a whole copy back, or replace " +
+                "the member");
         }
         findConfigurations();
     }

@@ -18,6 +18,9 @@ import java.nio.file.attribute.FileTime;
  * <p>
  * The file is not synced, because that would delay the log's fsyncs. After a power loss it may be empty or have zeros,
  * and then says nothing.
+ * <p>
+ * A copy from before the first seal has none. So that it shows too, the file {@code lock} gets one byte before that
+ * seal. A tool then either replaces that file, which changes the {@link Origin}, or empties it beside a seal.
  */
 public final class Seal
 {
@@ -25,20 +28,51 @@ public final class Seal
     public static final String FILE_NAME = "seal";
 
     private final Path path;
+    private final Path lock;
 
     public Seal(final Path directory)
     {
         path = directory.resolve(FILE_NAME);
+        lock = directory.resolve(FileStorage.LOCK_FILE);
     }
 
-    /** Whether the file has the content of another one. */
+    /** Whether {@link #markLock()} is due. */
+    public boolean isLockEmpty()
+    {
+        return 0 == lock.toFile().length();
+    }
+
+    /** Call it while this process does not hold the lock, because closing any descriptor of a file releases that. */
+    public void markLock()
+    {
+        try (FileChannel file = FileChannel.open(lock, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS))
+        {
+            final FileTime created = Files.getLastModifiedTime(lock);
+            file.write(ByteBuffer.wrap(new byte[]{'\n'}));
+            keepTime(lock, created);
+            file.force(true);
+        }
+        catch (final IOException ignored)
+        {
+            // The disk is full, so the directory stays without a seal until a later start.
+        }
+    }
+
+    /** Some JDKs report the last modification as the time of creation. */
+    private static void keepTime(final Path file, final FileTime created) throws IOException
+    {
+        Files.getFileAttributeView(file, BasicFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+            .setTimes(created, null, null);
+    }
+
+    /** Whether the file has the content of another one, or the lock is from before it. */
     public boolean isBroken()
     {
         try
         {
             final byte[] content = Files.readAllBytes(path);
             final long stamp = Long.BYTES == content.length ? ByteBuffer.wrap(content).getLong() : 0;
-            return 0 != stamp && stamp != Origin.stampOf(path);
+            return isLockEmpty() || 0 != stamp && stamp != Origin.stampOf(path);
         }
         catch (final IOException missing)
         {
@@ -49,6 +83,11 @@ public final class Seal
     /** Replaces the file, after the member has recorded what the old one showed. */
     public void renew()
     {
+        if (isLockEmpty())
+        {
+            path.toFile().delete();
+            return;
+        }
         final Path draft = path.resolveSibling(FILE_NAME + ".new");
         try
         {
@@ -57,9 +96,7 @@ public final class Seal
             {
                 final FileTime created = Files.getLastModifiedTime(draft);
                 file.write(ByteBuffer.allocate(Long.BYTES).putLong(0, Origin.stampOf(draft)));
-                // Some JDKs report the last modification as the time of creation.
-                Files.getFileAttributeView(draft, BasicFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
-                    .setTimes(created, null, null);
+                keepTime(draft, created);
             }
             Files.move(draft, path, StandardCopyOption.ATOMIC_MOVE);
         }

@@ -1,5 +1,6 @@
 package io.ukehi.internal.storage;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -21,6 +22,7 @@ class SealTest
     private Path directory;
     private Path file;
     private Path copy;
+    private Path lock;
     private Seal seal;
 
     @BeforeEach
@@ -28,7 +30,11 @@ class SealTest
     {
         directory = Files.createDirectory(parent.resolve("data"));
         file = directory.resolve(Seal.FILE_NAME);
+        lock = Files.createFile(directory.resolve(FileStorage.LOCK_FILE));
         seal = new Seal(directory);
+        final long origin = Origin.of(directory);
+        seal.markLock();
+        assertEquals(origin, Origin.of(directory));
         seal.renew();
         copy = Files.copy(file, parent.resolve("copy"), StandardCopyOption.COPY_ATTRIBUTES);
         seal.renew();
@@ -50,6 +56,13 @@ class SealTest
     {
         Files.write(file, Files.readAllBytes(copy));
         Files.setLastModifiedTime(file, Files.getLastModifiedTime(copy));
+        assertTrue(seal.isBroken());
+    }
+
+    @Test
+    void shouldShowACopyFromBeforeTheFirstSeal() throws IOException
+    {
+        Files.write(lock, new byte[0]);
         assertTrue(seal.isBroken());
     }
 

@@ -98,7 +98,8 @@ final class RoleReporter implements NodeListener
         else if (!hasLeader() && nowNs - leaderlessNs > warningNs)
         {
             print(EventLine.Level.WARN, "no leader for " + TimeUnit.NANOSECONDS.toSeconds(nowNs - leaderlessNs) +
-                " s: more than half of the members must run and reach each other (" + node.context().members() + ")");
+                " s: more than half of the members must run and reach each other, and all for a new cluster (" +
+                node.context().members() + ")");
             warningNs *= 4;
             // The next leader is printed even if it is the same as before.
             printed = null;

@@ -211,9 +211,15 @@ final class StatusCommand extends ClusterCommand
             .max(Comparator.comparingLong(MemberStatus::appliedIndex)).ifPresent(StatusCommand::printStore);
         printVersions(status.members());
         printChecks(status.members());
+        final boolean hasBegun = status.members().stream().anyMatch(member -> 0 != member.lastIndex());
         for (final MemberStatus member : status.members())
         {
-            if (member.quorum().isReplaced())
+            if (!hasBegun && 0 != member.doubtfulTo())
+            {
+                System.out.printf("%6d  has no data: a new cluster begins when all its members run. If this member " +
+                    "should have data, check its data directory%n", member.nodeId());
+            }
+            else if (member.quorum().isReplaced())
             {
                 System.out.printf("%6d  has lost the log with which it became a member, and will not vote: remove " +
                     "it and add it again, with \"ukehi members\"%n", member.nodeId());
@@ -225,7 +231,7 @@ final class StatusCommand extends ClusterCommand
                     MemberStatus.UNBOUNDED == member.doubtfulTo() ? "without a bound" : "up to " + member.doubtfulTo());
             }
         }
-        if ((status.leaderId() <= 0 || !status.silent().isEmpty()) &&
+        if (hasBegun && (status.leaderId() <= 0 || !status.silent().isEmpty()) &&
             status.members().stream().anyMatch(member -> 0 != member.doubtfulTo()))
         {
             System.out.println("Start all members: another one may have those entries. If the members without " +
@@ -302,7 +308,7 @@ final class StatusCommand extends ClusterCommand
         }
         else if (!members.isEmpty())
         {
-            System.out.println("no passed check: members compare their states only if the state machine has a digest");
+            System.out.println("no passed check yet");
         }
         for (final MemberStatus member : members)
         {

@@ -72,7 +72,8 @@ public final class MemberReport
             return (0 == member.identity ? "belongs to no cluster" :
                 "belongs to cluster " + ClusterIdentities.text(member.identity)) + (clusters.isUnbound() ?
                 ", but neither an endpoint nor a majority has confirmed this client's cluster" :
-                ", and this client to cluster " + clusters.describeOwn());
+                ", and this client to cluster " + clusters.describeOwn() +
+                (0 == member.identity ? ": check its data directory, or restart the client for a new cluster" : ""));
         }
         if (null != member.answer)
         {

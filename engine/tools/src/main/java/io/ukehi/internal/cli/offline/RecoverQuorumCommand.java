@@ -120,6 +120,7 @@ public final class RecoverQuorumCommand implements Callable<Integer>
                     member.directory + ": the member is not in doubt; nothing to do", "isChanged", false);
                 return 0;
             }
+            refuseIfNew(storage, report);
             final Group group = null == owner ? null : Group.of(member.directory, storage);
             if (null != group && group.isRecovering())
             {
@@ -137,6 +138,23 @@ public final class RecoverQuorumCommand implements Callable<Integer>
             Files.deleteIfExists(member.directory.resolve(Seal.FILE_NAME));
             member.output.print("the member votes and counts again from its next start", "isChanged", true);
             return 0;
+        }
+    }
+
+    /** Its vote would help to begin a second cluster beside the members that have the data. */
+    private void refuseIfNew(final FileStorage storage, final WalReport report)
+    {
+        if (0 == report.lastIndex() && storage.exists(ClusterFile.FILE_NAME))
+        {
+            try (ClusterFile cluster = ClusterFile.open(storage))
+            {
+                if (0 == cluster.identity() && 0 == cluster.foundIdentity() &&
+                    DoubtFile.Reason.NEW_DIRECTORY == report.doubt().reason())
+                {
+                    throw new IllegalStateException(member.directory + " has never belonged to a cluster, so there " +
+                        "is nothing to recover. A new cluster begins when all its members run");
+                }
+            }
         }
     }
 
