@@ -115,6 +115,7 @@ public final class FakeNode implements AutoCloseable
     public long term = 1;
     /** Of its cluster. */
     public long identity;
+    public long parent;
     /** Members that it has heard from another cluster. */
     public int foreignMembers;
     /** Members that the client has told of in its last Connect. */
@@ -276,7 +277,7 @@ public final class FakeNode implements AutoCloseable
         final RedirectEncoder redirect = new RedirectEncoder();
         redirect.wrapAndApplyHeader(buffer, 0, headerEncoder)
             .groupId(groupId).clusterId(clusterId).clientId(clientId).term(term).leaderId(leaderId)
-            .identity(identity);
+            .identity(identity).parent(parent);
         send(redirect.limit());
     }
 
@@ -434,7 +435,7 @@ public final class FakeNode implements AutoCloseable
         connectReply.wrapAndApplyHeader(buffer, 0, headerEncoder)
             .groupId(groupId).clusterId(clusterId).clientId(clientId).correlationId(connectId)
             .term(term).nodeId(answeredId).leaderId(leaderId).maxCommandLength(maxCommandLength).code(connectCode)
-            .identity(identity).groupCount(1).foreignMembers(foreignMembers)
+            .identity(identity).parent(parent).groupCount(1).foreignMembers(foreignMembers)
             .keysAndNames(Availability.PENDING);
         send(connectReply.limit());
     }
@@ -512,7 +513,7 @@ public final class FakeNode implements AutoCloseable
             .snapshotIndex(12).snapshotTakenBytes(13).nodeId(nodeId).leaderId(leaderId).sessionCount(2)
             .snapshotSentPercent(14).snapshotReceivedPercent(15).snapshotLoadedPercent(-1)
             .role(leaderId == nodeId ? NodeRole.LEADER : NodeRole.FOLLOWER)
-            .identity(identity).stateSize(-1).stateLimit(-1).clusterTimeNs(0)
+            .identity(identity).parent(parent).stateSize(-1).stateLimit(-1).clusterTimeNs(0)
             .rulesVersion(-1).lowestRulesVersion(-1).highestRulesVersion(-1).rulesVersionHeld((short)0)
             .checkedIndex(16).differentIndex(17).undecidedIndex(18).differenceCount(19)
             .lagEntries(20).catchUpSeconds(21)

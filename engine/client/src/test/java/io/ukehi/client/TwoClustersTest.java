@@ -344,7 +344,7 @@ class TwoClustersTest
 
     @Test
     @Tag("long")
-    void shouldFollowAReportedLeaderOfARecreatedClusterThatHasNoIdentityYet()
+    void shouldFollowOnlyAClusterThatWasRestoredFromItsOwn()
     {
         final UkehiClient client = cluster.connect(cluster.context().endpoints(cluster.endpoint(2)));
         cluster.node(2).tellMembers(1, cluster.endpoint(1) + "," + cluster.endpoint(2) + "," + cluster.endpoint(3));
@@ -353,10 +353,18 @@ class TwoClustersTest
         cluster.lead(3, 1);
         for (final FakeNode node : cluster.nodes)
         {
-            node.identity = 0;
+            node.identity = OTHER;
+            node.redirect();
         }
-        cluster.node(2).redirect();
-        cluster.await(client, ends, "a session in the new cluster",
+        cluster.await(client, ends, "the refusal",
+            () -> String.valueOf(client.core.describeSplit()).contains("was not restored from"));
+
+        for (final FakeNode node : cluster.nodes)
+        {
+            node.identity = OTHER + 1;
+            node.parent = ONE;
+        }
+        cluster.await(client, ends, "a session in the restored cluster",
             () -> client.offer(buffer, 0, 8) > 0 && !cluster.node(3).commands.isEmpty());
     }
 

@@ -14,6 +14,10 @@ import io.ukehi.client.SenderException;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.client.UkehiClientException;
 import io.ukehi.codecs.client.ReplyCode;
+import io.ukehi.internal.log.ClusterFile;
+import io.ukehi.internal.storage.FileStorage;
+import io.ukehi.internal.storage.Origin;
+import io.ukehi.internal.storage.Seal;
 import io.ukehi.once.KeyedReply;
 import io.ukehi.once.NumberedReply;
 import io.ukehi.once.RequestKey;
@@ -23,14 +27,6 @@ import io.ukehi.raft.AdminOutcome;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.StateMachine;
-import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,6 +37,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.ukehi.Await.polling;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -231,9 +236,10 @@ class KeysAndNamesTest
         assertInstanceOf(UkehiClientException.class, reported.orTimeout(20, TimeUnit.SECONDS).join());
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
     @Tag("long")
-    void shouldEndTheNameOfASenderWhoseAppliedCommandsWereLost() throws IOException
+    void shouldEndTheNameOfASenderWhoseAppliedCommandsWereLost(final boolean isImage) throws IOException
     {
         cluster = new TestCluster(directory, 1)
             .settings(context -> context.stateMachine(new Counting()).sessionTimeout(Duration.ofSeconds(2)));
@@ -250,11 +256,21 @@ class KeysAndNamesTest
             cluster.stop(1);
             Files.move(data, directory.resolve("later"));
             Files.move(earlier, data);
+            if (isImage)
+            {
+                // The member cannot tell an image of its volume from the original.
+                Files.delete(data.resolve(Seal.FILE_NAME));
+                try (FileStorage storage = FileStorage.open(data); ClusterFile file = ClusterFile.open(storage))
+                {
+                    file.onOrigin(Origin.of(data));
+                    file.isCopy(false);
+                }
+            }
             cluster.start(1);
 
             assertThrows(UkehiClientException.class, () -> client.request(3, bytes("c")));
             final SenderException loss = assertThrows(SenderException.class, () -> client.request(4, bytes("d")));
-            assertTrue(loss.getMessage().contains("the cluster has lost commands"), loss.getMessage());
+            assertTrue(loss.getMessage().contains(isImage ? "has lost commands" : "older data"), loss.getMessage());
         }
         try (UkehiClient next = UkehiClient.connect(remote().sender("gateway")))
         {

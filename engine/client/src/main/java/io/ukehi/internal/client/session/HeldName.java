@@ -181,7 +181,7 @@ public final class HeldName implements Sender, Naming
         expectedHolderId = 0;
         if (wasTaken())
         {
-            lose("another cluster has replaced this client's own, and may lack commands that were applied" + AGAIN);
+            lose("the cluster has gone on from older data, and may lack commands that were applied" + AGAIN);
         }
     }
 
@@ -195,7 +195,7 @@ public final class HeldName implements Sender, Naming
         {
             return false;
         }
-        lose("the cluster has lost commands that it had applied, as recover-quorum can" + AGAIN);
+        lose("the cluster has lost commands that it had applied, as an old disk image can" + AGAIN);
         return true;
     }
 

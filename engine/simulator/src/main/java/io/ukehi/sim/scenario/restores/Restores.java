@@ -203,7 +203,9 @@ public final class Restores implements Simulation, ReplicaListener, ClientPresen
         }
         else if (Verdict.KEY_BARRED == verdict)
         {
-            check(applied.stream().noneMatch(other -> other.isSeenBy(owner, key)),
+            // A bar is one name's. A client without a certificate finds it first, also if another name uses the key.
+            check(applied.stream().filter(other -> other.isSeenBy(owner, key))
+                .allMatch(other -> null != kept && isKeptAfter(kept, other)),
                 "a key that was applied, and then lost or forgotten, is not called never applied");
         }
         else
@@ -212,6 +214,12 @@ public final class Restores implements Simulation, ReplicaListener, ClientPresen
             check(hasTime ? sentNs - retentionNs / 2 <= completeSinceNs : 0 != completeSinceNs,
                 "a key is called forgotten only if the cluster may have lost or forgotten it");
         }
+    }
+
+    private boolean isKeptAfter(final Kept bar, final Kept command)
+    {
+        return command.index > bar.index && !bar.isSeenBy(command.owner, command.key) && table.stream().anyMatch(
+            kept -> kept.index == command.index && kept.key == command.key && Verdict.APPLIED == kept.verdict);
     }
 
     /** Returns the client's session, whose last reply is that to this entry. */
