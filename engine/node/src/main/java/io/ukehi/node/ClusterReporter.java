@@ -21,17 +21,20 @@ final class ClusterReporter implements ClusterListener
     private final int memberId;
     private final LongSupplier identity;
     private final Consumer<String> report;
+    private final Consumer<String> warning;
 
     /**
-     * @param memberId           the id of this member.
-     * @param identity           supplies the identity of this member's cluster, or 0 if there is none.
-     * @param report             receives the text of each report.
+     * @param identity supplies the identity of this member's cluster, or 0 if there is none.
+     * @param report   receives the text of each problem.
+     * @param warning  receives a text that needs no action, for the log.
      */
-    public ClusterReporter(final int memberId, final LongSupplier identity, final Consumer<String> report)
+    ClusterReporter(
+        final int memberId, final LongSupplier identity, final Consumer<String> report, final Consumer<String> warning)
     {
         this.memberId = memberId;
         this.identity = identity;
         this.report = report;
+        this.warning = warning;
     }
 
     private static String members(final int[] ids)
@@ -77,10 +80,15 @@ final class ClusterReporter implements ClusterListener
     @Override
     public void onOnlyCopies(final boolean isByClock)
     {
-        report.accept("member " + memberId + " is one of a majority whose data directories are copies, so commands " +
+        // A move to new disks looks the same, so this alone is no error.
+        warning.accept("member " + memberId + " is one of a majority whose data directories are copies, so commands " +
             "after the time of the copies may be lost. The cluster goes on as after a restore, and tells the " +
-            "readers that have seen such commands" + (isByClock ? "" : ". The clocks do not fit the terms in the " +
-            "data, so set them: fencing tokens and unique ids may have been given before"));
+            "readers that have seen such commands");
+        if (!isByClock)
+        {
+            report.accept("the clocks do not fit the terms in the copied data of member " + memberId + ", so set " +
+                "them. Its next fencing tokens and unique ids may have been given before");
+        }
     }
 
     @Override

@@ -64,8 +64,8 @@ final class NodeReplica
         }
         final Raft raft = replica.raft();
         final ClusterReporter reporter = new ClusterReporter(
-            memberId, raft::clusterIdentity,
-            text -> nodeEvents.errors.onError(new ClusterException(text)));
+            memberId, raft::clusterIdentity, text -> nodeEvents.errors.onError(new ClusterException(text)),
+            nodeEvents::warn);
         replica.cluster(directory.cluster(), reporter);
         if (0 == raft.configurationIndex())
         {
