@@ -455,7 +455,7 @@ final class MutantCatalogue
         add(40, "a member accepts any new run of another member", "internal/consensus/RunIds",
             "return 0 == peer.runId || (peer.isOtherSettled && !state.isPresent(peer));", "return true;");
         add(40, "a new cluster does not wait for silent members", "internal/consensus/Bootstrap",
-            " && 0 == nowSilent.length;", " && (0 == nowSilent.length || !isEarly());");
+            " && 0 == nowSilent.length;", "; startNs = state.nowNs() - state.config.bootstrapTimeoutNs;");
         add(40, "a new member forgets that there is a cluster", "internal/consensus/Bootstrap",
             "if (0 != state.memory.foundIdentity() || 0 != state.identity())", "if (false)");
         add(40, "a new version begins before all members know it", "internal/consensus/ClusterLimits",
