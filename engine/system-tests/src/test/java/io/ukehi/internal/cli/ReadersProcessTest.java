@@ -155,13 +155,13 @@ class ReadersProcessTest
             }
         }
 
-        /** A run may end in the middle of a transaction. A change counts as received though the listener throws. */
+        /** A run may end in the middle of a transaction. A change comes again if the listener throws. */
         private void onChange(final String value)
         {
             if (received < lastOfRun)
             {
-                take(value);
                 throwNowAndThen();
+                take(value);
             }
         }
 
