@@ -5,8 +5,8 @@ import io.ukehi.push.Position;
 
 /**
  * Receives the changes of watched keys, in order and exactly once: see {@link KvClient#watch}. If a method throws, the
- * client's call that delivered the change throws the same exception at its end, and the change counts as received. If a
- * method asks the store through the same client, that call throws an {@link IllegalStateException}.
+ * client's call that delivered the change throws the same exception at its end, and a later call repeats the change.
+ * If a method asks the store through the same client, that call throws an {@link IllegalStateException}.
  */
 public interface KvWatchListener
 {

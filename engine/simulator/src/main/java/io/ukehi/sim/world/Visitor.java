@@ -19,6 +19,7 @@ final class Visitor extends User
     /** Id of the old site's member. */
     static final int OLD_SITE = 40;
 
+    private static final int MAX_POLLS = 16;
     private static final long MAX_DISTANCE_NS = 400 * SimClock.MS;
 
     private final boolean namesNewSite;
@@ -47,7 +48,11 @@ final class Visitor extends User
             }
             client = UkehiClient.open(context);
         }
-        client.poll(null);
+        // One poll may read a single message, and each question of a searching client brings three.
+        for (int left = MAX_POLLS; left > 0 && client.poll(null) > 0;)
+        {
+            left--;
+        }
         final long result = client.offerQuery(
             ReadConsistency.stale(Duration.ZERO), OLD_SITE, new UnsafeBuffer(new byte[0]), 0, 0);
         check(result < 0, "a client reads only from its own cluster");
