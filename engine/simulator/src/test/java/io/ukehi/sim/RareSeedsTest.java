@@ -52,6 +52,7 @@ class RareSeedsTest
         "52058780511460, each term ends before a small follower has declined a long snapshot often enough",
         "165435707566819, a client's machine gets a new address just before the client first reaches the leader",
         "200914234252119, a follower answers a delayed offer of a snapshot after it has answered a later one",
+        "243206998088387, only bars have expired, and a change of leader has stopped their time",
         "270417487968179, unused names fill the memory for replies while other clients have all sessions"})
     void shouldViolateNoRuleInAWholeCluster(final long seed, final String situation)
     {

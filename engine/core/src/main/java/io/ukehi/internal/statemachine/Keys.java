@@ -252,7 +252,7 @@ public final class Keys
     /** Freezes the keys for a snapshot. Returns null if there is nothing to write. */
     public SnapshotTask freeze()
     {
-        return 0 == count() && 0 == forgottenNs && 0 == lostNs ? null : new KeySnapshot.Frozen(this);
+        return 0 == count() && 0 == forgottenNs && 0 == lostNs && 0 == skippedNs ? null : new KeySnapshot.Frozen(this);
     }
 
     /** Drops all keys, and returns what loads those of a snapshot. */

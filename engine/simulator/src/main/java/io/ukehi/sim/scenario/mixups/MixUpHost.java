@@ -69,6 +69,8 @@ final class MixUpHost
     boolean isSuspended;
     /** When the node last started on the directory that is now on the disk. */
     long runNs;
+    /** When the directory that is now on the disk was new. */
+    long newNs;
     /** When it ended last. */
     long endNs;
     private final Map<Integer, Integer> heardFrom = new HashMap<>();
@@ -129,6 +131,7 @@ final class MixUpHost
             .origin(origin).open(random.nextLong() | 1, world::timeNs);
         directory = start.directory();
         wal = directory.log();
+        newNs = world.newNsOf(directory.logId());
         final RaftConfig config = new RaftConfig(memberId);
         config.configuration = Configuration.ofVoters(members);
         config.electionTimeoutMinNs = ELECTION_MIN_NS;

@@ -62,6 +62,7 @@ public final class MixUps implements Simulation
     private final Map<Long, Map<Long, MixUpHost>> leaders = new HashMap<>();
     /** Machines whose directory is an older copy that has not caught up. */
     private final Set<MixUpHost> restored = new HashSet<>();
+    private final Map<Long, Long> newNsByLogId = new HashMap<>();
     private final boolean isEqualLists;
     /** The setting with which an image of a volume is as safe as a copy of files. */
     final boolean isWitnessRequired;
@@ -469,7 +470,7 @@ public final class MixUps implements Simulation
 
     /**
      * A leader has written the first entry of a cluster. No member that was up beside it for long enough to say so
-     * belongs to another cluster, and none was down all the time.
+     * belongs to another cluster, and none was down ever since the leader's directory was new.
      */
     void onBegun(final MixUpHost leader)
     {
@@ -481,9 +482,15 @@ public final class MixUps implements Simulation
                 0 == other.replica().raft().clusterIdentity() ||
                 other.replica().raft().clusterIdentity() == leader.replica().raft().clusterIdentity(),
                 "no cluster begins beside a member of another", leader.address, other.address);
-            Rule.check(other.isUp() || other.endNs >= leader.runNs,
+            Rule.check(other.isUp() || other.endNs >= leader.newNs,
                 "a new cluster waits for silent members", leader.address, other.address);
         }
+    }
+
+    /** When a member first started on the directory with this log. */
+    long newNsOf(final long logId)
+    {
+        return newNsByLogId.computeIfAbsent(logId, any -> timeNs);
     }
 
     long timeNs()
