@@ -150,7 +150,8 @@ class ArchitectureTest
         "node,                  'fencing log metrics raft statemachine client internal codecs', 'agrona aeron'",
         "internal.table,        'statemachine', 'agrona'",
         "table,                 'statemachine internal.table', 'agrona'",
-        "kv,                    'statemachine client once push raft codecs.client internal.table', 'agrona'",
+        "kv,                    'statemachine client once push raft codecs.client internal.table " +
+            "internal.client.link', 'agrona'",
         "bridge,                'client push raft statemachine codecs.client internal', 'agrona aeron'",
         "check,                 '', 'agrona'",
         "internal.records,      '', 'agrona'",
