@@ -33,7 +33,7 @@ final class NodeSecurity
         {
             return null;
         }
-        // Whoever reads this key is a member, and a copy under a usual umask has made it readable for all.
+        // This key grants the role of a member, and a copy under a usual umask leaves it readable for all.
         FileOwners.closeToOthers(Path.of(context.securityDirectoryName(), Credentials.KEY_FILE));
         final NodeAddress own = context.listen();
         OwnHost.await(context.memberId(), own.host(), context.bootstrapTimeoutNs(), SystemNanoClock.INSTANCE, errors);

@@ -49,7 +49,6 @@ final class NodeStorage
     private final NanoClock clock;
     private final ErrorLog errors;
     private final Seal seal;
-    private boolean isPutBack;
     private long sealedIndex;
     private long sealedNs;
     private Storage storage;
@@ -76,11 +75,9 @@ final class NodeStorage
         {
             // This creates the lock's file, and throws if a node uses the directory.
             FileStorage.open(path).close();
-            isPutBack = seal.isBroken();
             seal.markLock();
         }
         storage = context.storageWrapper.apply(FileStorage.open(path));
-        isPutBack |= seal.isBroken();
         snapshotStorage =
             context.storageWrapper.apply(FileStorage.open(path.resolve(MemberDirectory.SNAPSHOT_DIRECTORY)));
     }
@@ -98,7 +95,7 @@ final class NodeStorage
             start = new MemberStart(storage, snapshotStorage, context.memberId(), logConfig(), snapshotConfig())
                 .verifier(() -> join(intact))
                 .origin(Origin.of(Path.of(context.dataDirectoryName())))
-                .putBack(isPutBack)
+                .putBack(seal.isBroken())
                 .incarnation(context.clusterIncarnation())
                 .open(ThreadLocalRandom.current().nextLong() | 1, clock);
         }

@@ -330,7 +330,7 @@ class KvLockTest
         assertEquals(0, kv.store.size());
     }
 
-    /** A lock of the earlier version stays in the store after its lease. */
+    /** A lock of version 2 stays in the store after its lease. */
     @Test
     void shouldBeProtectedOnlyUntilItsLeaseEnds()
     {
@@ -342,7 +342,7 @@ class KvLockTest
         assertEquals(KvStatus.OK, kv.delete(NAME));
     }
 
-    /** The locks of the earlier version do not expire, so nothing else would ever remove them. */
+    /** The locks of version 2 do not expire, so nothing else would ever remove them. */
     @Test
     void shouldEndWithItsSessionOnlyIfAnEarlierVersionHasGrantedItAlsoAfterASnapshot()
     {

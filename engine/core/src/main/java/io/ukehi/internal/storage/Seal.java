@@ -47,14 +47,22 @@ public final class Seal
     {
         try (FileChannel file = FileChannel.open(lock, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS))
         {
+            if (isBroken())
+            {
+                // The empty lock is the only sign of the copy, and this start may fail before it has recorded that.
+                Files.write(path, ByteBuffer.allocate(Long.BYTES).putLong(~Origin.stampOf(path)).array(),
+                    StandardOpenOption.WRITE, StandardOpenOption.SYNC, LinkOption.NOFOLLOW_LINKS);
+            }
             final FileTime created = Files.getLastModifiedTime(lock);
+            // A user who may not set the time must fail before the write has changed it.
+            keepTime(lock, created);
             file.write(ByteBuffer.wrap(new byte[]{'\n'}));
             keepTime(lock, created);
             file.force(true);
         }
         catch (final IOException ignored)
         {
-            // The disk is full, so the directory stays without a seal until a later start.
+            // The disk is full, or the file is another user's, so the directory stays without a seal.
         }
     }
 

@@ -64,6 +64,11 @@ class SealTest
     {
         Files.write(lock, new byte[0]);
         assertTrue(seal.isBroken());
+
+        seal.markLock();
+        assertTrue(seal.isBroken(), "the start may fail before the member has recorded the copy");
+        seal.renew();
+        assertFalse(seal.isBroken());
     }
 
     @Test

@@ -233,7 +233,7 @@ final class RequestKeys
     private boolean keepsFate(final Request request, final ReplyCode fate)
     {
         request.fate = null == request.fate ? fate : request.fate;
-        // Whoever gives no time may be told less than the others.
+        // The cluster may answer Forgotten to a caller that gives no time, and NeverApplied to the others.
         final boolean isToldLess =
             request.isSettledWithoutTime && ReplyCode.COMMITTED != fate && ReplyCode.COMMITTED != request.fate;
         return fate == request.fate || isToldLess || !isKept(request, request.sinceNs);
