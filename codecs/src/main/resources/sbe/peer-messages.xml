@@ -92,7 +92,6 @@
         <field name="prevTerm" id="9" type="Term" description="Term of that entry"/>
         <field name="commitIndex" id="10" type="Index" description="The leader's commit index"/>
         <field name="framesLength" id="11" type="int32" description="Length in bytes of the frames, which fill the rest of the message. With 0, the leader only probes whether the logs match"/>
-        <field name="expandedLength" id="12" type="int32" description="0 if the frames are as on the disk. Otherwise framesLength bytes of their short form follow, which expand to this length, at most 256 KiB"/>
         <field name="identity" id="100" type="Identity"/>
         <field name="senderRunId" id="101" type="RunId"/>
     </sbe:message>

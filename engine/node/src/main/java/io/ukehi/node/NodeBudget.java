@@ -12,7 +12,6 @@ import io.ukehi.internal.replica.MemberRoom;
 import io.ukehi.internal.replica.ReplicaLimits;
 import io.ukehi.internal.replica.Room;
 import io.ukehi.internal.replica.Streams;
-import io.ukehi.internal.segment.ShortFrames;
 import io.ukehi.internal.settings.KeyRoom;
 import io.ukehi.internal.shm.DriverDirectory;
 import io.ukehi.internal.statemachine.Keys;
@@ -227,7 +226,7 @@ final class NodeBudget
         final long slowAnswers = context.maxReplyLength();
         return 2L * context.pushRetention() + Streams.LIMIT * SUBSCRIPTION_LENGTH +
             ClientFrontendConfig.HELD_QUERIES_LENGTH + (long)SOURCE_BUFFERS * longestMessage() + TABLES_LENGTH +
-            ReplicaLimits.pendingHeapLength(context.pendingLimit()) + 2L * ShortFrames.MAX_LENGTH + slowAnswers;
+            ReplicaLimits.pendingHeapLength(context.pendingLimit()) + slowAnswers;
     }
 
     /** The rings of the kept replies have some slack, and a snapshot copies them. */

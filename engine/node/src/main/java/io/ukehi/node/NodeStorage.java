@@ -8,6 +8,7 @@ import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.RecoveryReport;
 import io.ukehi.internal.log.SegmentedLog;
 import io.ukehi.internal.os.Platform;
+import io.ukehi.internal.protocol.Block;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.replica.AddressOverrides;
 import io.ukehi.internal.replica.MemberDirectory;
@@ -144,8 +145,7 @@ final class NodeStorage
     {
         return new LogConfig()
             .segmentLength(context.segmentLength())
-            .maxPayloadLength(Math.max(
-                SessionGate.MAX_PAYLOAD_LENGTH, SessionGate.payloadLength(context.maxCommandLength())))
+            .maxPayloadLength(Math.max(Block.MAX_LENGTH, SessionGate.payloadLength(context.maxCommandLength())))
             .durability(context.durability())
             .isMapped(WriteMode.MAPPED == context.writeMode())
             .corruptionPolicy(context.corruptionPolicy())

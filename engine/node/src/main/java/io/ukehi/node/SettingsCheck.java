@@ -32,6 +32,7 @@ import io.ukehi.internal.http.HttpAddress;
 import io.ukehi.internal.http.HttpToken;
 import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.os.Platform;
+import io.ukehi.internal.protocol.Block;
 import io.ukehi.internal.settings.NodeAddress;
 import io.ukehi.internal.settings.SecuritySetting;
 import io.ukehi.internal.settings.Setting;
@@ -199,13 +200,14 @@ final class SettingsCheck
         final Path directory = Path.of(context.dataDirectoryName());
         check(!Files.exists(directory) || Files.isDirectory(directory), DATA_DIR, "a directory, or nothing yet");
         concludeMembers(Files.exists(directory.resolve(IdentityFile.FILE_NAME)));
-        final long least = BitUtil.align(Math.clamp(context.maxCommandLength(), 1, MAX_LENGTH) + 8192L, 4096);
+        final long least =
+            BitUtil.align(Math.clamp(context.maxCommandLength(), Block.MAX_LENGTH, MAX_LENGTH) + 8192L, 4096);
         if (!settings.isSet(SEGMENT_LENGTH) && context.segmentLength() < least)
         {
             context.segmentLength(2 * SEGMENT_LENGTH_DEFAULT);
         }
         check(context.segmentLength() >= least && 0 == (context.segmentLength() & 4095), SEGMENT_LENGTH,
-            "a multiple of 4096, " + least + " or more, to hold the longest command");
+            "a multiple of 4096, " + least + " or more, to hold the longest command, or a block of short ones");
         check(NodeContext.UNSET == context.snapshotLagEntries() ||
             context.snapshotLagEntries() >= context.snapshotTailEntries(), SNAPSHOT_LAG_ENTRIES,
             SNAPSHOT_TAIL_ENTRIES.property() + " (" + context.snapshotTailEntries() + ") or more");

@@ -19,6 +19,12 @@ import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.table.RefusedException;
 import io.ukehi.table.TableMachine;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.json.JSONObject;
 import org.junit.jupiter.api.BeforeAll;
@@ -31,13 +37,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
-
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -210,7 +209,7 @@ class ReplayTest
                 return false;
             }
             index[0]++;
-            final int offset = file.payloadOffset() - EntryFrame.HEADER_LENGTH;
+            final int offset = file.frameOffset();
             run.wrap(file.buffer(), offset, EntryFrame.alignedLength(file.buffer(), offset), 1);
 
             return true;

@@ -16,6 +16,10 @@ import org.agrona.DirectBuffer;
 public final class Crc32c
 {
     private static final int KNOWN = 256;
+    /** Longer ranges have too many lengths for the cache, and a miss reads them twice. */
+    private static final int MAX_KNOWN_LENGTH = 2 * KNOWN;
+    /** Castagnoli's, with the lowest power in the highest bit. */
+    private static final int POLYNOMIAL = 0x82F6_3B78;
 
     private final CRC32C crc = new CRC32C();
     /**
@@ -72,25 +76,47 @@ public final class Crc32c
 
     /**
      * The checksum of a number, as four little-endian bytes, and one range after it. The number changes the checksum of
-     * all ranges of one length by the same bits, which are remembered. So this usually takes one pass instead of two.
+     * all ranges of one length by the same bits, which are remembered. So a short one takes one call instead of five.
      *
      * @param number not 0.
      */
     public int compute(final int number, final DirectBuffer buffer, final int offset, final int length)
     {
+        if (length > MAX_KNOWN_LENGTH)
+        {
+            return begin(number).update(buffer, offset, length).value();
+        }
         final int ofRange = compute(buffer, offset, length);
         final long key = (long)number << Integer.SIZE | length;
         final int slot = length & KNOWN - 1;
         if (keys[slot] != key)
         {
-            crc.reset();
-            for (int shift = 0; shift < Integer.SIZE; shift += Byte.SIZE)
-            {
-                crc.update(number >>> shift);
-            }
-            differences[slot] = ofRange ^ update(buffer, offset, length).value();
+            differences[slot] = ofRange ^ begin(number).update(buffer, offset, length).value();
             keys[slot] = key;
         }
         return ofRange ^ differences[slot];
+    }
+
+    /** Goes on with a sum that has had this {@link #value()}. */
+    public Crc32c resume(final int value)
+    {
+        // The JDK cannot set a sum. So this runs it backwards, to the four bytes that lead to the value.
+        int state = ~value;
+        for (int bit = 0; bit < Integer.SIZE; bit++)
+        {
+            state = state < 0 ? (state ^ POLYNOMIAL) << 1 | 1 : state << 1;
+        }
+        return begin(~state);
+    }
+
+    /** Begins a new checksum with a number, as four little-endian bytes. */
+    private Crc32c begin(final int number)
+    {
+        crc.reset();
+        for (int shift = 0; shift < Integer.SIZE; shift += Byte.SIZE)
+        {
+            crc.update(number >>> shift);
+        }
+        return this;
     }
 }

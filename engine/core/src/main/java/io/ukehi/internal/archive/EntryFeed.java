@@ -14,8 +14,7 @@ public final class EntryFeed implements EntrySource
     private final LogCursor run = new LogCursor();
     private LogCursor first;
     private long lastIndex;
-    /** An entry that is not applied yet, or was the first of the last read, and its offset in the run's buffer. */
-    private long index;
+    /** The offset of the run's first frame, or of the first one of the last read. */
     private int position;
 
     public EntryFeed(final Recording.Start start)
@@ -28,7 +27,6 @@ public final class EntryFeed implements EntrySource
     public void advance()
     {
         Invariant.check(entries.next(run), "a recording has its entries", lastIndex);
-        index = lastIndex + 1;
         position = run.offset();
         lastIndex += run.count();
     }
@@ -64,19 +62,18 @@ public final class EntryFeed implements EntrySource
     public int read(final long fromIndex, final long toIndex, final int maxBytes, final EntryCursor cursor)
     {
         final DirectBuffer buffer = run.buffer();
-        for (; index < fromIndex; index++)
+        while (EntryFrame.lastIndex(buffer, position) < fromIndex)
         {
             position += EntryFrame.alignedLength(buffer, position);
         }
-
         int length = 0;
-        int count = 0;
-        for (; index + count <= toIndex && length < maxBytes; count++)
+        long index = fromIndex - 1;
+        while (index < toIndex && length < maxBytes)
         {
+            index = EntryFrame.lastIndex(buffer, position + length);
             length += EntryFrame.alignedLength(buffer, position + length);
         }
-        ((LogCursor)cursor).wrap(buffer, position, length, count);
-
+        ((LogCursor)cursor).wrapRange(buffer, position, length, fromIndex, Math.min(index, toIndex));
         return length;
     }
 }

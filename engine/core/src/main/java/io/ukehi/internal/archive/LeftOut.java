@@ -143,7 +143,7 @@ public record LeftOut(Timeline line, long commands, long unreadCount)
                     if (entry.index() > afterIndex)
                     {
                         count[0]++;
-                        length[0] += entry.payloadLength();
+                        length[0] += entry.bodyLength();
                         if (EntryType.isCommand(entry.type()))
                         {
                             onCommand.accept(entry.token() * ODD_FACTOR + entry.clusterTimeNs());

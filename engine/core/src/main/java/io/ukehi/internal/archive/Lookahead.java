@@ -31,7 +31,7 @@ public final class Lookahead
         while (findings.result().index() < index && (run.next() || readMore(index) && run.next()))
         {
             readIndex = run.index();
-            findings.onEntry(run.type(), run.index(), run.buffer(), run.payloadOffset(), run.payloadLength());
+            findings.onEntry(run.type(), run.index(), run.buffer(), run.bodyOffset(), run.bodyLength());
         }
         while (null != findings.nextFailure() && findings.nextFailure().failure().index() <= startIndex)
         {

@@ -1,5 +1,6 @@
 package io.ukehi.internal.checks;
 
+import io.ukehi.internal.bounded.RecordRing;
 import io.ukehi.internal.raft.DifferentStateException;
 import io.ukehi.internal.raft.Digests;
 import io.ukehi.internal.statemachine.CommandApplier;
@@ -33,9 +34,9 @@ public final class ReplayChecks implements EntryWatcher
     }
 
     @Override
-    public void onReply(final DirectBuffer reply, final int length)
+    public void onReplies(final RecordRing replies, final long first, final int count)
     {
-        digester.onReply(reply, length);
+        digester.onReplies(replies, first, count);
     }
 
     @Override

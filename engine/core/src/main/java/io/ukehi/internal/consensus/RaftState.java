@@ -155,11 +155,11 @@ final class RaftState
     {
         if (EntryType.CONFIGURATION != entry.type())
         {
-            findings.onEntry(entry.type(), entry.index(), entry.buffer(), entry.payloadOffset(), entry.payloadLength());
+            findings.onEntry(entry.type(), entry.index(), entry.buffer(), entry.bodyOffset(), entry.bodyLength());
             return false;
         }
         final Configuration configuration = Configuration.decode(
-            entry.buffer(), entry.payloadOffset(), entry.payloadLength());
+            entry.buffer(), entry.bodyOffset(), entry.bodyLength());
         Invariant.check(null != configuration, "a configuration can be read", entry.index());
         membership.onAppended(entry.index(), configuration);
         return true;

@@ -14,7 +14,8 @@ package io.ukehi.internal.legacy;
  * @param hasTimedTerms         unique ids follow timed terms, and a short skip of those counts as a loss of entries.
  * @param doubtsKeysWithoutTime a request to settle that gives no time may be about a key of any age, and only the keys
  *                              of applied commands count as forgotten.
- * @param carriesReplies        a check also covers the replies of the checks before it that have got no result.
+ * @param sumsReplies           a check has the CRC32C of the replies, also of those of the checks before it that have
+ *                              got no result.
  * @param retriesTimers         a machine with tables sets a timer again if a limit has refused its work.
  */
 public record LogRules(
@@ -24,7 +25,7 @@ public record LogRules(
     boolean hasIdJumps,
     boolean hasTimedTerms,
     boolean doubtsKeysWithoutTime,
-    boolean carriesReplies,
+    boolean sumsReplies,
     boolean retriesTimers)
 {
     /** The protocol of an empty log, and of the configurations that releases before 0.5.0 have written. */

@@ -123,7 +123,8 @@ final class NativeReplacement
         segment.begin(source.before, source.basePosition);
         for (long index = source.firstIndex; index <= lastIndex; index++)
         {
-            segment.onAppended(segment.after(segment.end) - segment.end);
+            // The earlier implementation had no blocks.
+            segment.onAppended(segment.after(segment.end) - segment.end, 1);
         }
         return segment;
     }

@@ -59,17 +59,17 @@ public record ClockRecord(long index, long timeNs, long offsetNs, long outageNs)
     /** The branch id in an entry of type {@link EntryType#NO_OP}; 0 if it has none. */
     public static long branchIdOf(final EntryCursor entry)
     {
-        return entry.payloadLength() < LENGTH_WITH_BRANCH ?
-            0 : entry.buffer().getLong(entry.payloadOffset() + LENGTH, LITTLE_ENDIAN);
+        return entry.bodyLength() < LENGTH_WITH_BRANCH ?
+            0 : entry.buffer().getLong(entry.bodyOffset() + LENGTH, LITTLE_ENDIAN);
     }
 
     /** The record in the present entry of a cursor; null if it has none. */
     public static ClockRecord of(final EntryCursor entry)
     {
         final DirectBuffer buffer = entry.buffer();
-        return EntryType.NO_OP != entry.type() || entry.payloadLength() < LENGTH ? null : new ClockRecord(
-            entry.index(), entry.clusterTimeNs(), buffer.getLong(entry.payloadOffset(), LITTLE_ENDIAN),
-            buffer.getLong(entry.payloadOffset() + Long.BYTES, LITTLE_ENDIAN));
+        return EntryType.NO_OP != entry.type() || entry.bodyLength() < LENGTH ? null : new ClockRecord(
+            entry.index(), entry.clusterTimeNs(), buffer.getLong(entry.bodyOffset(), LITTLE_ENDIAN),
+            buffer.getLong(entry.bodyOffset() + Long.BYTES, LITTLE_ENDIAN));
     }
 
     /** What is left of an offset after some time. */

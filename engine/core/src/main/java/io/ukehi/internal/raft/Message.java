@@ -143,7 +143,7 @@ public final class Message
     /** Sets the entries that follow the fields: whole ones, or none if the run is null. */
     public Message entries(final EntryCursor run)
     {
-        count = null == run ? 0 : run.count();
+        count = null == run ? 0 : run.skippedCount() + run.count();
         return null == run ? body(null, 0, 0) : body(run.buffer(), run.offset(), run.length());
     }
 

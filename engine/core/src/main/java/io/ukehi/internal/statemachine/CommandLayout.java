@@ -1,9 +1,7 @@
 package io.ukehi.internal.statemachine;
 
-import io.ukehi.codecs.entry.CommandEntryDecoder;
 import io.ukehi.codecs.entry.KeyedCommandEntryDecoder;
 import io.ukehi.codecs.entry.NumberedCommandEntryDecoder;
-import io.ukehi.codecs.entry.SessionCommandEntryDecoder;
 import io.ukehi.codecs.entry.SettleEntryDecoder;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.EntryType;
@@ -12,24 +10,23 @@ import io.ukehi.once.Sender;
 import org.agrona.DirectBuffer;
 
 /**
- * The payloads of the entries that a session numbers. Each begins with a SessionCommandEntry:
+ * The bodies of the entries that have a command, or that a session numbers. What comes before the command is the
+ * <b>prefix</b>.
  * <pre>
- *   SESSION_COMMAND     | session, sequence, first unanswered | command                    |
- *   KEYED_COMMAND       | session, sequence, first unanswered | key length | key | command |
- *   NUMBERED_COMMAND    | session, sequence, first unanswered | number | command           |
- *   NEXT_NUMBER_COMMAND | session, sequence, first unanswered | command                    |
- *   SETTLE              | session, sequence, first unanswered | first sent | age | key     |
- *   REMOVE_SENDER       | session, sequence, first unanswered | name                       |
+ *   COMMAND, BARE_COMMAND, SESSION_COMMAND, NEXT_NUMBER_COMMAND   | command                    |
+ *   KEYED_COMMAND                                                 | key length | key | command |
+ *   NUMBERED_COMMAND                                              | number | command           |
+ *   SETTLE                                                        | first sent | age | key     |
+ *   REMOVE_SENDER                                                 | name                       |
  * </pre>
  */
 public final class CommandLayout
 {
-    /** Result of {@link #headLength}: no correct client sends this payload. */
+    /** Result of {@link #prefixLength}: no correct client sends this body. */
     public static final int MALFORMED = -1;
 
-    static final int BLOCK_LENGTH = SessionCommandEntryDecoder.BLOCK_LENGTH;
-    static final int KEY_OFFSET = BLOCK_LENGTH + KeyedCommandEntryDecoder.BLOCK_LENGTH;
-    static final int SETTLED_KEY_OFFSET = BLOCK_LENGTH + SettleEntryDecoder.BLOCK_LENGTH;
+    static final int KEY_OFFSET = KeyedCommandEntryDecoder.BLOCK_LENGTH;
+    static final int SETTLED_KEY_OFFSET = SettleEntryDecoder.BLOCK_LENGTH;
 
     private CommandLayout()
     {
@@ -42,43 +39,45 @@ public final class CommandLayout
             EntryType.NUMBERED_COMMAND == type || EntryType.NEXT_NUMBER_COMMAND == type;
     }
 
-    /** Bytes of a payload before the command, all of them if it has no command; or {@link #MALFORMED}. */
-    public static int headLength(final int type, final DirectBuffer buffer, final int offset, final int length)
+    /** Bytes of a body before the command, all of them if it has no command; or {@link #MALFORMED}. */
+    public static int prefixLength(final int type, final DirectBuffer buffer, final int offset, final int length)
     {
-        final int headLength = switch (type)
+        final int prefixLength = switch (type)
         {
-            case EntryType.SESSION_COMMAND, EntryType.NEXT_NUMBER_COMMAND -> BLOCK_LENGTH;
-            case EntryType.NUMBERED_COMMAND -> BLOCK_LENGTH + NumberedCommandEntryDecoder.BLOCK_LENGTH;
-            case EntryType.KEYED_COMMAND -> length < KEY_OFFSET || 0 == buffer.getByte(offset + BLOCK_LENGTH) ?
-                MALFORMED : KEY_OFFSET + (buffer.getByte(offset + BLOCK_LENGTH) & 0xFF);
+            case EntryType.COMMAND, EntryType.BARE_COMMAND, EntryType.SESSION_COMMAND,
+                EntryType.NEXT_NUMBER_COMMAND -> 0;
+            case EntryType.NUMBERED_COMMAND -> NumberedCommandEntryDecoder.BLOCK_LENGTH;
+            case EntryType.KEYED_COMMAND -> length < KEY_OFFSET || 0 == buffer.getByte(offset) ?
+                MALFORMED : KEY_OFFSET + (buffer.getByte(offset) & 0xFF);
             case EntryType.SETTLE -> endOfText(SETTLED_KEY_OFFSET, length, RequestKey.MAX_LENGTH);
-            case EntryType.REMOVE_SENDER -> endOfText(BLOCK_LENGTH, length, Sender.MAX_NAME_LENGTH);
+            case EntryType.REMOVE_SENDER -> endOfText(0, length, Sender.MAX_NAME_LENGTH);
             default -> MALFORMED;
         };
-        return headLength <= length ? headLength : MALFORMED;
+        return prefixLength <= length ? prefixLength : MALFORMED;
     }
 
-    /** Bytes of the payload of an entry of any type before the user's; {@link #MALFORMED} if it has no command. */
+    /** As {@link #prefixLength(int, DirectBuffer, int, int)}, for the entry at a cursor. */
+    public static int prefixLength(final EntryCursor entry)
+    {
+        return prefixLength(entry.type(), entry.buffer(), entry.bodyOffset(), entry.bodyLength());
+    }
+
+    /** Bytes of the body of an entry of any type before the user's; {@link #MALFORMED} if it has no command. */
     static int commandOffset(final EntryCursor entry)
     {
-        final int type = entry.type();
-        final int head = EntryType.BARE_COMMAND == type ? 0 :
-            EntryType.COMMAND == type ? CommandEntryDecoder.BLOCK_LENGTH :
-            hasCommand(type) ? headLength(type, entry.buffer(), entry.payloadOffset(), entry.payloadLength()) :
-            MALFORMED;
-        return head <= entry.payloadLength() ? head : MALFORMED;
+        return EntryType.isCommand(entry.type()) ? prefixLength(entry) : MALFORMED;
     }
 
     /** A copy of the user's bytes in an entry of any type; null if it has no command. */
     public static byte[] commandOf(final EntryCursor entry)
     {
-        final int head = commandOffset(entry);
-        if (MALFORMED == head)
+        final int prefixLength = commandOffset(entry);
+        if (MALFORMED == prefixLength)
         {
             return null;
         }
-        final byte[] command = new byte[entry.payloadLength() - head];
-        entry.buffer().getBytes(entry.payloadOffset() + head, command);
+        final byte[] command = new byte[entry.bodyLength() - prefixLength];
+        entry.buffer().getBytes(entry.bodyOffset() + prefixLength, command);
 
         return command;
     }

@@ -138,8 +138,8 @@ class WalReaderTest
         assertEquals(expected.token(), found.token());
         assertEquals(expected.clusterTimeNs(), found.clusterTimeNs());
         assertEquals(expected.type(), found.type());
-        final byte[] bytes = new byte[expected.payloadLength()];
-        expected.buffer().getBytes(expected.payloadOffset(), bytes);
+        final byte[] bytes = new byte[expected.bodyLength()];
+        expected.buffer().getBytes(expected.bodyOffset(), bytes);
         final byte[] read = new byte[found.payload().capacity()];
         found.payload().getBytes(0, read);
         assertArrayEquals(bytes, read);

@@ -103,7 +103,7 @@ class LogAllocationTest
         int bytes = log.read(first, Long.MAX_VALUE, Integer.MAX_VALUE, cursor);
         while (cursor.next())
         {
-            bytes += cursor.payloadLength() + (int)log.termAt(cursor.index());
+            bytes += cursor.bodyLength() + (int)log.termAt(cursor.index());
         }
         other.verify(received, cursor.buffer(), cursor.offset(), cursor.length());
         received.next();

@@ -199,7 +199,7 @@ public final class LogHistory
         assertEquals(entry.token, cursor.token(), () -> "token of " + index);
         assertEquals(entry.timeNs, cursor.clusterTimeNs());
         assertEquals(entry.type, cursor.type());
-        final byte[] payload = DirectBuffers.copyOf(cursor.buffer(), cursor.payloadOffset(), cursor.payloadLength());
+        final byte[] payload = DirectBuffers.copyOf(cursor.buffer(), cursor.bodyOffset(), cursor.bodyLength());
         assertArrayEquals(entry.payload, payload, () -> "payload of " + index);
     }
 

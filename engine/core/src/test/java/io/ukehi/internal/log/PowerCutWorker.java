@@ -52,7 +52,7 @@ final class PowerCutWorker
             {
                 assertEquals(index, cursor.index());
                 assertArrayEquals(payload(index),
-                    DirectBuffers.copyOf(cursor.buffer(), cursor.payloadOffset(), cursor.payloadLength()));
+                    DirectBuffers.copyOf(cursor.buffer(), cursor.bodyOffset(), cursor.bodyLength()));
                 index++;
             }
         }

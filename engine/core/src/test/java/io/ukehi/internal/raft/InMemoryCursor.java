@@ -9,8 +9,6 @@ import static io.ukehi.internal.raft.InMemoryFrames.TIME_OFFSET;
 import static io.ukehi.internal.raft.InMemoryFrames.TOKEN_OFFSET;
 import static io.ukehi.internal.raft.InMemoryFrames.TYPE_OFFSET;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.LongSupplier;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
@@ -103,35 +101,33 @@ final class InMemoryCursor implements EntryCursor
     }
 
     @Override
-    public int countAlike(final boolean isOfSession, final int maxCount)
+    public int skippedCount()
     {
-        final int current = frame();
-        final List<Long> first = runOf(isOfSession);
-        int alike = 0;
-        while (alike < maxCount && next() && first.equals(runOf(isOfSession)))
-        {
-            alike++;
-        }
-        frame = current;
-        return alike;
-    }
-
-    /** What the current entry shares with the others of its run. */
-    private List<Long> runOf(final boolean isOfSession)
-    {
-        final List<Long> shared = new ArrayList<>(List.of((long)type(), term(), clusterTimeNs(), token() - index()));
-        if (isOfSession && payloadLength() >= 24)
-        {
-            final int at = payloadOffset();
-            shared.addAll(List.of(bytes.getLong(at), bytes.getLong(at + 8) - index(), bytes.getLong(at + 16)));
-        }
-        return shared;
+        return 0;
     }
 
     @Override
-    public void nextAlike()
+    public int ordinal()
     {
-        next();
+        return 0;
+    }
+
+    @Override
+    public int restOfFrame()
+    {
+        return 0;
+    }
+
+    @Override
+    public int frameOffset()
+    {
+        return frame();
+    }
+
+    @Override
+    public int frameLength()
+    {
+        return BitUtil.align(bytes.getInt(frame()), ALIGNMENT);
     }
 
     @Override
@@ -171,14 +167,32 @@ final class InMemoryCursor implements EntryCursor
     }
 
     @Override
-    public int payloadOffset()
+    public long senderId()
     {
-        return frame() + HEADER_LENGTH;
+        return bytes.getLong(frame() + HEADER_LENGTH);
     }
 
     @Override
-    public int payloadLength()
+    public long sequence()
     {
-        return bytes.getInt(frame()) - HEADER_LENGTH;
+        return bytes.getLong(frame() + HEADER_LENGTH + Long.BYTES);
+    }
+
+    @Override
+    public long firstUnanswered()
+    {
+        return bytes.getLong(frame() + HEADER_LENGTH + 2 * Long.BYTES);
+    }
+
+    @Override
+    public int bodyOffset()
+    {
+        return frame() + HEADER_LENGTH + EntryType.headLength(type());
+    }
+
+    @Override
+    public int bodyLength()
+    {
+        return frame() + bytes.getInt(frame()) - bodyOffset();
     }
 }

@@ -284,15 +284,29 @@ public final class InMemoryLog extends FaultyLog
     @Override
     public long append(final int type, final long term, final long token, final long timeNs, final PayloadRun run)
     {
-        final long index = append(type, term, token, timeNs, run.buffer(), run.offset(0), run.length(0));
+        // Each entry gets a frame of its own here. The tests with a SegmentedLog have blocks.
+        final long index = appendAlone(type, term, token, timeNs, run, 0);
         for (int i = 1; index > 0 && i < run.count(); i++)
         {
-            if (append(type, term, token + i, timeNs, run.buffer(), run.offset(i), run.length(i)) < 0)
+            if (appendAlone(type, term, token + i, timeNs, run, i) < 0)
             {
                 run.limit(i);
             }
         }
         return index;
+    }
+
+    private long appendAlone(
+        final int type, final long term, final long token, final long timeNs, final PayloadRun run, final int place)
+    {
+        final UnsafeBuffer payload = new UnsafeBuffer(new byte[run.headLength() + run.length(place)]);
+        final long[] head = {run.senderId(), run.sequence() + place, run.firstUnanswered()};
+        for (int word = 0; word < run.headLength() / Long.BYTES; word++)
+        {
+            payload.putLong(word * Long.BYTES, head[word]);
+        }
+        payload.putBytes(run.headLength(), run.buffer(), run.offset(place), run.length(place));
+        return append(type, term, token, timeNs, payload, 0, payload.capacity());
     }
 
     /** Appends one entry. */

@@ -1,6 +1,7 @@
 package io.ukehi.internal.replica;
 
 import io.ukehi.internal.consensus.RaftConfig;
+import io.ukehi.internal.raft.Blocks;
 import io.ukehi.internal.raft.DoubtStore;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.EntryType;
@@ -17,7 +18,15 @@ import io.ukehi.statemachine.ClientIdentity;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.StateMachine;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.IntConsumer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,14 +34,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Queue;
-import java.util.Set;
-import java.util.function.IntConsumer;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -327,18 +328,10 @@ class SessionGateTest
         return results;
     }
 
-    /** The payloads lie 64 bytes apart. */
     private static PayloadRun run(final long sessionId, final long firstSequence, final int... lengths)
     {
-        final UnsafeBuffer buffer = new UnsafeBuffer(new byte[64 * lengths.length]);
-        final PayloadRun run = new PayloadRun(lengths.length).of(buffer, 0, 0);
-        run.clear();
-        for (int i = 0; i < lengths.length; i++)
-        {
-            buffer.putBytes(64 * i, command(sessionId, firstSequence + i, firstSequence, lengths[i]).byteArray());
-            run.add(64 * i, 24 + lengths[i]);
-        }
-        return run;
+        return Blocks.of(EntryType.SESSION_COMMAND, sessionId, firstSequence, firstSequence,
+            Arrays.stream(lengths).mapToObj(byte[]::new).toList());
     }
 
     @Test

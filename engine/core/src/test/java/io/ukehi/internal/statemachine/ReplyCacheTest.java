@@ -31,8 +31,8 @@ class ReplyCacheTest
             {
                 final byte[] reply = new byte[random.nextInt(4) > 0 ? random.nextInt(20) : random.nextInt(MAX_LENGTH)];
                 random.nextBytes(reply);
-                final int offset = cache.add(next, 10 * next, ~next, reply.length);
-                cache.buffer().putBytes(offset, reply);
+                final int offset = cache.add(indexOf(next), tokenOf(next), reply.length);
+                cache.ring.buffer().putBytes(offset, reply);
                 model.put(next++, reply);
             }
             else
@@ -45,6 +45,16 @@ class ReplyCacheTest
         }
     }
 
+    private static long indexOf(final long sequence)
+    {
+        return sequence + 10 * (sequence / 7);
+    }
+
+    private static long tokenOf(final long sequence)
+    {
+        return sequence - 100 * (sequence / 11);
+    }
+
     private void check(final long next)
     {
         final long first = model.isEmpty() ? next : model.firstKey();
@@ -54,11 +64,17 @@ class ReplyCacheTest
         for (long sequence = next - 1; sequence >= first; sequence--)
         {
             final byte[] expected = model.get(sequence);
-            final byte[] found = new byte[cache.length(sequence)];
-            cache.buffer().getBytes(cache.offset(sequence), found);
+            final byte[] found = new byte[cache.ring.length(sequence)];
+            cache.ring.buffer().getBytes(cache.ring.offset(sequence), found);
             assertTrue(cache.contains(sequence) && Arrays.equals(expected, found), "reply " + sequence);
-            assertEquals(10 * sequence, cache.index(sequence));
-            assertEquals(~sequence, cache.token(sequence));
+            assertEquals(indexOf(sequence), cache.index(sequence));
+            assertEquals(tokenOf(sequence), cache.token(sequence));
+            assertEquals(Math.min(next, Math.min(sequence / 7 * 7 + 7, sequence / 11 * 11 + 11)),
+                cache.endOfRun(sequence));
+            if (sequence + 1 < cache.ring.endOfPiece(sequence))
+            {
+                assertEquals(cache.ring.offset(sequence) + (expected.length + 7 & -8), cache.ring.offset(sequence + 1));
+            }
             bytes += expected.length;
             assertEquals(bytes, cache.bytesFrom(sequence));
         }

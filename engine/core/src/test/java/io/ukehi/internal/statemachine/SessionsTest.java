@@ -133,7 +133,7 @@ class SessionsTest
     private static void apply(final SessionState session, final long sequence, final int length)
     {
         final int offset = session.keep(Verdict.APPLIED, 100 + sequence, 200 + sequence, 0, length);
-        session.replies.buffer().putBytes(offset, REPLY, 0, length);
+        session.replies.ring.buffer().putBytes(offset, REPLY, 0, length);
     }
 
     @Test

@@ -4,7 +4,6 @@ import io.ukehi.codecs.peer.AppendDecoder;
 import io.ukehi.codecs.peer.HeartbeatDecoder;
 import io.ukehi.codecs.peer.MessageHeaderDecoder;
 import io.ukehi.internal.segment.EntryFrame;
-import io.ukehi.internal.segment.ShortFrames;
 import io.ukehi.sim.FaultKind;
 import io.ukehi.sim.SimRandom;
 import io.ukehi.sim.environment.SimEvent;
@@ -29,7 +28,6 @@ final class Latecomers
     private final SimRandom random;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final AppendDecoder append = new AppendDecoder();
-    private final ShortFrames shortFrames = new ShortFrames();
     /** What is on its way, in the order in which it was said. */
     private final NavigableMap<Long, Late> late = new TreeMap<>();
     private Stage stage = Stage.NOTHING;
@@ -134,14 +132,10 @@ final class Latecomers
     private Late read(final SimEvent event)
     {
         final UnsafeBuffer frames = new UnsafeBuffer(event.buffer, append.limit(), append.framesLength());
-        if (0 != append.expandedLength())
-        {
-            frames.wrap(shortFrames.buffer(), 0, shortFrames.expand(frames, 0, frames.capacity()));
-        }
         long index = append.prevIndex();
         for (int at = 0; at < frames.capacity(); at += EntryFrame.alignedLength(frames, at))
         {
-            index = EntryFrame.index(frames, at);
+            index = EntryFrame.lastIndex(frames, at);
         }
         return new Late(event, append.prevIndex(), index, append.commitIndex(), append.limit() + frames.capacity());
     }

@@ -164,16 +164,15 @@ final class ObservedLog implements RaftLog
             {
                 Rule.check(cursor.index() == index, "the entry that was asked for", node.id(), index);
                 final int i = (int)index;
-                final int frameOffset = cursor.payloadOffset() - EntryFrame.HEADER_LENGTH;
-                final long crc = EntryFrame.crc(cursor.buffer(), frameOffset);
+                final long crc = cursor.frameCrc();
                 terms[i] = cursor.term();
                 tokens[i] = cursor.token();
-                digests[i] = digest(digests[i - 1], crc, cursor.payloadLength(), tokens[i], terms[i]);
+                digests[i] = digest(digests[i - 1], crc, cursor.frameLength(), tokens[i], terms[i]);
                 node.world().runs().onEntry(node, digests[i - 1], digests[i], cursor);
                 if (EntryType.CONFIGURATION == cursor.type())
                 {
                     final Configuration next = Configuration.decode(
-                        cursor.buffer(), cursor.payloadOffset(), cursor.payloadLength());
+                        cursor.buffer(), cursor.bodyOffset(), cursor.bodyLength());
                     if (1 == log.firstIndex())
                     {
                         node.world().programs().onConfiguration(configuration(), next);
@@ -330,21 +329,24 @@ final class ObservedLog implements RaftLog
         int index = (int)lastIndex;
         attempted = Arrays.copyOf(digests, index + 1 + run.count());
         final DirectBuffer frames = run.buffer();
-        int at = run.payloadOffset() - EntryFrame.HEADER_LENGTH;
+        int at = run.frameOffset();
         while (at < run.offset() + run.length())
         {
-            index++;
-            attempted[index] = digest(attempted[index - 1], EntryFrame.crc(frames, at),
-                EntryFrame.length(frames, at) - EntryFrame.HEADER_LENGTH, EntryFrame.token(frames, at),
-                EntryFrame.term(frames, at));
+            for (int ordinal = 0; ordinal <= EntryFrame.more(frames, at); ordinal++)
+            {
+                index++;
+                attempted[index] = digest(attempted[index - 1], EntryFrame.crc(frames, at),
+                    EntryFrame.alignedLength(frames, at), EntryFrame.token(frames, at) + ordinal,
+                    EntryFrame.term(frames, at));
+            }
             at += BitUtil.align(EntryFrame.length(frames, at), EntryFrame.ALIGNMENT);
         }
     }
 
     private static long digest(
-        final long before, final long crc, final int payloadLength, final long token, final long term)
+        final long before, final long crc, final int frameLength, final long token, final long term)
     {
-        return SimRandom.mix(before * FACTOR ^ crc << 20 ^ payloadLength ^ token << 7 ^ term);
+        return SimRandom.mix(before * FACTOR ^ crc << 20 ^ frameLength ^ token << 7 ^ term);
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.ukehi.sim.world;
 
-import io.ukehi.codecs.entry.SessionCommandEntryDecoder;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.statemachine.CommandLayout;
 import io.ukehi.sim.FaultKind;
@@ -27,7 +26,6 @@ final class Runs
     }
 
     private final SimWorld world;
-    private final SessionCommandEntryDecoder decoder = new SessionCommandEntryDecoder();
     /** The commands of sessions that any log has had. */
     private final Long2ObjectHashMap<Head> commands = new Long2ObjectHashMap<>();
     /** The entries whose run has gone on in any log. */
@@ -48,10 +46,8 @@ final class Runs
         {
             return;
         }
-        decoder.wrap(entry.buffer(), entry.payloadOffset(),
-            SessionCommandEntryDecoder.BLOCK_LENGTH, SessionCommandEntryDecoder.SCHEMA_VERSION);
         newest = new Head(entry.type(), entry.term(), entry.clusterTimeNs(),
-            decoder.sessionId(), decoder.sequence(), decoder.firstUnanswered());
+            entry.senderId(), entry.sequence(), entry.firstUnanswered());
         commands.put(digest, newest);
         final Head previous = commands.get(previousDigest);
         if (null != previous && newest.equals(previous.next()))

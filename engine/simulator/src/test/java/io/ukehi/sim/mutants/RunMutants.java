@@ -7,7 +7,7 @@ final class RunMutants
 {
     private static final String APPLIER = "internal/statemachine/SessionApplier";
     private static final String STEPS = "internal/statemachine/RunSteps";
-    static final String RANDOM_LOGS = "internal.statemachine.RunStepsTest";
+    static final String RANDOM_LOGS = "internal.statemachine.BlockApplierTest";
 
     private RunMutants()
     {

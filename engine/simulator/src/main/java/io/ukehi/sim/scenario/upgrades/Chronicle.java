@@ -81,12 +81,12 @@ final class Chronicle
     Finding read(final int id, final EntryCursor entry)
     {
         final DirectBuffer buffer = entry.buffer();
-        final int offset = entry.payloadOffset();
+        final int offset = entry.bodyOffset();
         final long index = buffer.getLong(offset, LITTLE_ENDIAN);
         if (EntryType.FAILURE == entry.type())
         {
             final BitSet calls = BitSet.valueOf(
-                DirectBuffers.copyOf(buffer, offset + CALLS_OFFSET, entry.payloadLength() - CALLS_OFFSET));
+                DirectBuffers.copyOf(buffer, offset + CALLS_OFFSET, entry.bodyLength() - CALLS_OFFSET));
             Rule.check(witnessesOf(index, calls).cardinality() > size / 2,
                 "only a failure on a majority is recorded", id, index);
             return new Finding(entry.index(), entry.term(), index, null, calls);

@@ -60,9 +60,9 @@ record ArchivedState(
             if (EntryType.CONFIGURATION == entry.type())
             {
                 identity[0] =
-                    Configuration.decode(entry.buffer(), entry.payloadOffset(), entry.payloadLength()).identity();
+                    Configuration.decode(entry.buffer(), entry.bodyOffset(), entry.bodyLength()).identity();
             }
-            longest[0] = Math.max(longest[0], entry.payloadLength());
+            longest[0] = Math.max(longest[0], entry.bodyLength());
             return true;
         });
         return new ArchivedState(range, start, snapshot, last, identity[0], lateFailures(start, last.index()), damage,

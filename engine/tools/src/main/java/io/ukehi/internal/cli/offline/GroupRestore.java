@@ -154,7 +154,7 @@ public final class GroupRestore
             start.forEach(index(), entry ->
             {
                 final UnsafeBuffer payload =
-                    new UnsafeBuffer(entry.buffer(), entry.payloadOffset(), entry.payloadLength());
+                    new UnsafeBuffer(entry.buffer(), entry.bodyOffset(), entry.bodyLength());
                 if (EntryType.CONFIGURATION == entry.type())
                 {
                     newest[0] = members.succeeding(Configuration.decode(payload, 0, payload.capacity()));

@@ -312,7 +312,7 @@ public final class QuorumRecovery
             while (entries.next())
             {
                 newest = EntryType.CONFIGURATION == entries.type() ? Configuration.decode(
-                    entries.buffer(), entries.payloadOffset(), entries.payloadLength()) : newest;
+                    entries.buffer(), entries.bodyOffset(), entries.bodyLength()) : newest;
             }
         }
         return newest;

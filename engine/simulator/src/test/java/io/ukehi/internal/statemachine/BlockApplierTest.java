@@ -1,12 +1,15 @@
 package io.ukehi.internal.statemachine;
 
 import io.ukehi.codecs.entry.SessionOpenEntryEncoder;
+import io.ukehi.internal.bounded.RecordRing;
 import io.ukehi.internal.legacy.LogRules;
 import io.ukehi.internal.log.LogHarness;
 import io.ukehi.internal.log.SegmentedLog;
+import io.ukehi.internal.raft.Blocks;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.KeyTerms;
+import io.ukehi.internal.raft.PayloadRun;
 import io.ukehi.internal.storage.ScratchStorage;
 import io.ukehi.log.Durability;
 import io.ukehi.sim.Violation;
@@ -21,16 +24,15 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Applies a random log entry by entry, and again in runs. Both members must see and tell the same. The log also has
+ * Applies random blocks entry by entry, and again in runs. Both members must see and tell the same. The log also has
  * what a leader seldom or never writes, such as gaps, repetitions and commands beyond the limits.
  */
-class RunStepsTest
+class BlockApplierTest
 {
     private static final int[] TYPES = {
         EntryType.SESSION_COMMAND, EntryType.SESSION_COMMAND, EntryType.KEYED_COMMAND, EntryType.NEXT_NUMBER_COMMAND,
@@ -72,8 +74,8 @@ class RunStepsTest
     {
         try (SegmentedLog log = SegmentedLog.open(
             new ScratchStorage(), LogHarness.config(Durability.ASYNC).segmentLength(64 * 1024), () -> 0);
-            Member single = new Member(log, 0 == seed % 2);
-            Member inRuns = new Member(log, 0 == seed % 2))
+            Member single = new Member(log, 0 == seed % 2, 1);
+            Member inRuns = new Member(log, 0 == seed % 2, 0 == seed % 3 ? 7 : 1000))
         {
             new Writer(log, single, new SplittableRandom(seed)).write();
             inRuns.catchUp();
@@ -81,6 +83,8 @@ class RunStepsTest
             assertEquals(0, single.continued);
             assertIterableEquals(single.calls, inRuns.calls, "seed " + seed);
             assertIterableEquals(single.told, inRuns.told, "seed " + seed);
+            assertIterableEquals(single.summed, inRuns.summed, "seed " + seed);
+            assertEquals(single.applier.appliedBytes(), inRuns.applier.appliedBytes());
             assertEquals(
                 single.applier.sessions().memory().keptBytes(), inRuns.applier.sessions().memory().keptBytes());
             return inRuns.continued;
@@ -111,7 +115,7 @@ class RunStepsTest
                 .withHeapLimits(10, random.nextInt(4_000, 40_000)).withKeys(new KeyTerms(1 << 20, 1_000_000))
                 .encode(payload, 0));
             final Sessions sessions = member.applier.sessions();
-            while (log.lastIndex() < 300)
+            while (log.lastIndex() < 500)
             {
                 if (sessions.count() < 2 || 0 == random.nextInt(8))
                 {
@@ -133,30 +137,35 @@ class RunStepsTest
 
         private void burst(final SessionState session, final int type)
         {
-            long confirmed = session.lastSequence() + 1;
+            term += seldom(8);
+            token += seldom(8);
+            timeNs += seldom(8);
+            final List<byte[]> bodies = new ArrayList<>();
             for (int left = random.nextInt(1, 30); left > 0; left--)
             {
-                term += seldom();
-                token += seldom();
-                timeNs += seldom();
-                confirmed += 5 * seldom();
-                payload.putLong(0, session.id() + seldom(), LITTLE_ENDIAN);
-                final long next = session.lastSequence() + 1;
-                final long sequence = next + seldom() - seldom();
-                payload.putLong(8, sequence, LITTLE_ENDIAN);
-                payload.putLong(16, confirmed, LITTLE_ENDIAN);
-                payload.putByte(CommandLayout.BLOCK_LENGTH, (byte)(1 - seldom()));
-                payload.putByte(CommandLayout.KEY_OFFSET, (byte)random.nextInt());
-                final int length = 1 == seldom() ? random.nextInt(1, 16) : random.nextInt(27, 48);
-                payload.putByte(length - 1, (byte)random.nextInt(ACTIONS));
-                append(1 == seldom() ? TYPES[random.nextInt(TYPES.length)] : type, length);
-                assertTrue(sequence == next || session.lastSequence() < next, "a session takes only its next command");
+                final byte[] body = new byte[random.nextInt(3, 24)];
+                body[0] = (byte)(1 - seldom(70));
+                body[CommandLayout.KEY_OFFSET] = (byte)random.nextInt();
+                body[body.length - 1] = (byte)random.nextInt(ACTIONS);
+                bodies.add(body);
+            }
+            final long next = session.lastSequence() + 1;
+            final long sequence = next + seldom(12) - random.nextInt(5) * seldom(6);
+            final long confirmed = next + 5 * seldom(8) - random.nextInt(5);
+            final PayloadRun block = Blocks.of(type, session.id() + seldom(20), sequence, confirmed, bodies);
+            assertTrue(log.append(type, term, token + 1, timeNs, block) > 0);
+            token += block.count();
+            member.catchUp();
+            assertTrue(sequence <= next || session.lastSequence() < next, "a session takes only its next command");
+            if (1 == seldom(10))
+            {
+                append(type, random.nextInt(1, 16));
             }
         }
 
-        private int seldom()
+        private int seldom(final int odds)
         {
-            return 0 == random.nextInt(70) ? 1 : 0;
+            return 0 == random.nextInt(odds) ? 1 : 0;
         }
 
         private void append(final int type, final int length)
@@ -171,15 +180,18 @@ class RunStepsTest
         /** What the state machine and the checks have seen, and what the clients were told. */
         private final List<List<Object>> calls = new ArrayList<>();
         private final List<List<Object>> told = new ArrayList<>();
+        private final List<Integer> summed = new ArrayList<>();
         private final SegmentedLog log;
         private final CommandApplier applier;
         private final boolean isFrozen;
+        private final int maxEntries;
         private Services services;
         private boolean isSnapshotFull;
         private int continued;
 
-        Member(final SegmentedLog log, final boolean isFrozen)
+        Member(final SegmentedLog log, final boolean isFrozen, final int maxEntries)
         {
+            this.maxEntries = maxEntries;
             this.isFrozen = isFrozen;
             this.log = log;
             applier = new CommandApplier(log, this, this, 1024);
@@ -193,7 +205,7 @@ class RunStepsTest
             while (applier.appliedIndex() < log.lastIndex())
             {
                 isSnapshotFull = false;
-                applier.apply(log.lastIndex(), 1000);
+                applier.apply(log.lastIndex(), maxEntries);
                 if (null != applier.undecidedFailure())
                 {
                     calls.add(List.of("paused", applier.appliedIndex()));
@@ -259,6 +271,15 @@ class RunStepsTest
         public void onEntry(final long index)
         {
             calls.add(List.of("entry", index, applier.engineDigest()));
+        }
+
+        @Override
+        public void onReplies(final RecordRing replies, final long first, final int count)
+        {
+            for (long sequence = first; sequence < first + count; sequence++)
+            {
+                summed.add(replies.length(sequence));
+            }
         }
 
         @Override
