@@ -66,18 +66,28 @@ final class AeronClusterSystem implements EchoSystem
     /** The client's, then those of the members; none if all are on this machine. */
     private final List<String> hosts;
     private final ThreadingMode threading;
+    private final boolean isPacked;
 
-    /** @param threading of the members' media drivers. */
     AeronClusterSystem(final List<String> hosts, final ThreadingMode threading)
+    {
+        this(hosts, threading, false);
+    }
+
+    /**
+     * @param threading of the members' media drivers.
+     * @param isPacked  whether the application is the {@link PackedEcho}.
+     */
+    AeronClusterSystem(final List<String> hosts, final ThreadingMode threading, final boolean isPacked)
     {
         this.hosts = hosts;
         this.threading = threading;
+        this.isPacked = isPacked;
     }
 
     @Override
     public String title()
     {
-        return "aeron-cluster";
+        return isPacked ? PackedEcho.TITLE : Systems.REFERENCE;
     }
 
     private String host(final int memberId)
@@ -121,7 +131,7 @@ final class AeronClusterSystem implements EchoSystem
                 .replayStreamId(stream(memberId, 4))
                 .snapshotStreamId(stream(memberId, 5))
                 .idleStrategySupplier(() -> Drivers.idle(AeronTuning.CLUSTER_IDLE, settings))
-                .clusteredService(new EchoService()));
+                .clusteredService(isPacked ? new PackedEcho.Service() : new EchoService()));
         return () -> CloseHelper.quietCloseAll(container, consensusModule, archive, driver);
     }
 
@@ -168,8 +178,7 @@ final class AeronClusterSystem implements EchoSystem
             final List<Path> old = segments.stream().filter(segment -> positionOf(segment) < keptFrom).toList();
             if (keptFrom > 0 && old.size() == segments.size())
             {
-                throw new IllegalStateException("a member of Aeron Cluster no longer follows the log: run again, or " +
-                    "raise -D" + AeronTuning.TERM_LENGTH);
+                throw new IllegalStateException("a member of Aeron Cluster no longer follows the log");
             }
             old.forEach(OwnDirectory::delete);
         }
@@ -249,10 +258,25 @@ final class AeronClusterSystem implements EchoSystem
                 .ingressEndpoints(settings.join(",", id -> (id - 1) + "=" + endpoint(settings, id, INGRESS_PORT)))
                 .egressChannel(UDP + "|endpoint=" + host(0) + ":0");
         }
-        return new Client(connection, context);
+        return isPacked ? new PackedEcho.Client(new PackedReplies(connection, context)) :
+            new Client(connection, context);
     }
 
-    static final class Client implements EchoClient, EgressListener
+    private static final class PackedReplies extends Client
+    {
+        PackedReplies(final Drivers.Connection connection, final AeronCluster.Context context)
+        {
+            super(connection, context);
+        }
+
+        @Override
+        void onReply(final DirectBuffer buffer, final int offset, final int length, final EchoListener listener)
+        {
+            PackedEcho.unpack(buffer, offset, length, listener);
+        }
+    }
+
+    static class Client implements EchoClient, EgressListener
     {
         private final Drivers.Connection connection;
         private final AeronCluster cluster;
@@ -315,7 +339,12 @@ final class AeronClusterSystem implements EchoSystem
             final int length,
             final Header header)
         {
-            listener.onEcho(buffer.getLong(offset, ByteOrder.LITTLE_ENDIAN));
+            onReply(buffer, offset, length, listener);
+        }
+
+        void onReply(final DirectBuffer buffer, final int offset, final int length, final EchoListener echoListener)
+        {
+            echoListener.onEcho(buffer.getLong(offset, ByteOrder.LITTLE_ENDIAN));
         }
 
         /** This client does not send commands again, so a closed loop would wait for them for ever. */
@@ -352,7 +381,7 @@ final class AeronClusterSystem implements EchoSystem
     }
 
     /** Sends each message back to the session it came from, and counts them as {@link EchoStateMachine} does. */
-    static final class EchoService implements ClusteredService
+    static class EchoService implements ClusteredService
     {
         private final UnsafeBuffer number = new UnsafeBuffer(new byte[Long.BYTES]);
         private Cluster cluster;
@@ -390,7 +419,7 @@ final class AeronClusterSystem implements EchoSystem
             }
         }
 
-        private void send(final ClientSession session, final DirectBuffer buffer, final int offset, final int length)
+        void send(final ClientSession session, final DirectBuffer buffer, final int offset, final int length)
         {
             if (null == session)
             {

@@ -1,5 +1,6 @@
 package io.ukehi.benchmarks.cluster;
 
+import io.aeron.driver.MinMulticastFlowControl;
 import java.io.IOException;
 import java.net.SocketOption;
 import java.net.StandardSocketOptions;
@@ -21,6 +22,7 @@ import java.util.stream.Stream;
 record AeronTuning(int cpus, int receiveLength, int sendLength)
 {
     static final String TERM_LENGTH = "aeron.term.buffer.length";
+    static final String MTU = "aeron.mtu.length";
     static final String CLUSTER_IDLE = "aeron.cluster.idle.strategy";
     static final String ARCHIVE_IDLE = "aeron.archive.idle.strategy";
     static final String ARCHIVE_THREADING = "aeron.archive.threading.mode";
@@ -28,6 +30,8 @@ record AeronTuning(int cpus, int receiveLength, int sendLength)
     static final String CLIENT_INVOKER = "aeron.bench.client.invoker";
     static final int SOCKET_LENGTH = 4 * 1024 * 1024;
 
+    /** The short terms of the control streams allow no more. */
+    private static final int MAX_CONTROL_MTU = 8 * 1024;
     /** Four drivers, the load, and three times an archive, a consensus module and a service. */
     private static final int SHARED_THREADS = 14;
     /** Each driver has three threads instead of one. */
@@ -58,11 +62,15 @@ record AeronTuning(int cpus, int receiveLength, int sendLength)
         return Math.min(receiveLength, sendLength) < SOCKET_LENGTH;
     }
 
-    /** @param chosen the user's JVM flags. Those for Aeron add to the tuning, or replace a part of it. */
-    List<String> flags(final List<String> chosen)
+    /**
+     * @param mtu    the bytes of the longest datagram.
+     * @param chosen the user's JVM flags. Those for Aeron add to the tuning, or replace a part of it.
+     */
+    List<String> flags(final int mtu, final List<String> chosen)
     {
         final Map<String, String> properties = new TreeMap<>();
-        putLengths(properties);
+        putLengths(properties, mtu);
+        putFlowControl(properties);
         putThreads(properties);
         putTimeouts(properties);
         properties.put("agrona.disable.bounds.checks", "true");
@@ -73,7 +81,7 @@ record AeronTuning(int cpus, int receiveLength, int sendLength)
             properties.entrySet().stream().map(entry -> "-D" + entry.getKey() + "=" + entry.getValue())).toList();
     }
 
-    private void putLengths(final Map<String, String> properties)
+    private void putLengths(final Map<String, String> properties, final int mtu)
     {
         Stream.of(Drivers.PROPERTIES).forEach(property -> properties.put(property[0], property[1]));
         properties.put("aeron.socket.so_sndbuf", Integer.toString(sendLength));
@@ -81,15 +89,24 @@ record AeronTuning(int cpus, int receiveLength, int sendLength)
         // A window that is wider than the socket's buffer would lose datagrams.
         properties.put("aeron.rcv.initial.window.length", Integer.toString(receiveLength));
         properties.put(TERM_LENGTH, "32m");
-        // Only loopback carries such datagrams whole, but they gain more than any other setting.
-        properties.put("aeron.mtu.length", "65504");
-        // The short terms of the control streams allow no more.
-        properties.put("aeron.archive.control.mtu.length", "8k");
-        properties.put("aeron.cluster.consensus.channel", "aeron:udp?term-length=64k|mtu=8k");
+        properties.put(MTU, Integer.toString(mtu));
+        final int controlMtu = Math.min(mtu, MAX_CONTROL_MTU);
+        properties.put("aeron.archive.control.mtu.length", Integer.toString(controlMtu));
+        properties.put("aeron.cluster.consensus.channel", "aeron:udp?term-length=64k|mtu=" + controlMtu);
         // The archive syncs after each write, so one write should take all that waits: at most a window.
         properties.put("aeron.archive.file.io.max.length", "4m");
         properties.put("aeron.cluster.ingress.fragment.limit", "4096");
         properties.put("aeron.cluster.log.fragment.limit", "4096");
+    }
+
+    /**
+     * By default the leader sends its log as fast as the faster follower takes it. The other one then drops datagrams,
+     * and never gets them again once it is more than five eighths of a term behind. So the log waits for both.
+     */
+    private static void putFlowControl(final Map<String, String> properties)
+    {
+        properties.put("aeron.multicast.flow.control.strategy", MinMulticastFlowControl.class.getName());
+        properties.put("aeron.flow.control.group.min.size", Integer.toString(Comparison.MEMBERS - 1));
     }
 
     /** Threads spin only if each has a CPU, and one is left for the kernel and the compilers. */
@@ -107,14 +124,15 @@ record AeronTuning(int cpus, int receiveLength, int sendLength)
         properties.put(ARCHIVE_IDLE, isSpinning ? idle : "sleep-ns");
     }
 
-    /** The cluster is paused while another system starts and warms up, and must not take that for a failure. */
+    /** The cluster is paused while other systems run, and must not take that for a failure. */
     private static void putTimeouts(final Map<String, String> properties)
     {
-        Stream.of("client.liveness", "image.liveness", "publication.connection", "archive.connect", "cluster.session",
-            "cluster.leader.heartbeat").forEach(name -> properties.put("aeron." + name + ".timeout", "3600s"));
-        properties.put("aeron.driver.timeout", "3600000");
+        Stream.of("client.liveness", "image.liveness", "publication.connection", "flow.control.receiver",
+            "archive.connect", "cluster.session", "cluster.leader.heartbeat")
+            .forEach(name -> properties.put("aeron." + name + ".timeout", "86400s"));
+        properties.put("aeron.driver.timeout", "86400000");
         // Aeron demands that these exceed the timeouts of clients and of the leader.
-        properties.put("aeron.publication.unblock.timeout", "7200s");
-        properties.put("aeron.cluster.startup.canvass.timeout", "7200s");
+        properties.put("aeron.publication.unblock.timeout", "172800s");
+        properties.put("aeron.cluster.startup.canvass.timeout", "172800s");
     }
 }

@@ -1,7 +1,9 @@
 package io.ukehi.benchmarks.cluster;
 
+import static io.aeron.driver.Configuration.MAX_UDP_PAYLOAD_LENGTH;
+import static io.aeron.driver.Configuration.MTU_LENGTH_DEFAULT;
+
 import io.aeron.AeronVersion;
-import io.ukehi.benchmarks.Turns;
 import io.ukehi.internal.cli.common.SecondsConverter;
 import io.ukehi.internal.cli.common.StopSignal;
 import io.ukehi.internal.cli.trial.ScratchDirectory;
@@ -11,21 +13,21 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/**
- * {@code ukehi bench compare}: Ukehi with its defaults beside a tuned Aeron Cluster. Aeron Cluster stays throughout,
- * and the other systems take turns with it one after the other. So their pauses are short enough for default timeouts.
- */
+/** {@code ukehi bench compare}: Ukehi with its defaults beside a tuned Aeron Cluster. */
 @Command(
     name = "compare",
     description = "Compares the highest synced rate of Ukehi with its defaults and of a tuned Aeron Cluster, each on " +
         "three processes, in alternating turns.",
-    footer = "%nFlags -Daeron.* and -Dagrona.* in UKEHI_JAVA_OPTS change the settings of Aeron Cluster alone.",
+    footer = "%nThe first row is the headline: Ukehi, whose datagrams have 1,408 bytes, beside Aeron Cluster with " +
+        "64 KiB.%nFlags -Daeron.* and -Dagrona.* in UKEHI_JAVA_OPTS change the settings of Aeron Cluster alone.",
     mixinStandardHelpOptions = true,
     sortOptions = false,
     showDefaultValues = true)
@@ -35,26 +37,33 @@ final class Comparison implements Callable<Integer>
     static final int LENGTH = 64;
     /** Ukehi's defaults allow no more. */
     static final int MAX_IN_FLIGHT = 65_536;
+    static final int MEMBERS = 3;
 
-    private static final int MEMBERS = 3;
-    private static final int PORTS_OF_SIDE = 50;
-    private static final int MAX_BASE_PORT = 65_536 - 2 * PORTS_OF_SIDE;
-    /** Aeron Cluster's timeouts must outlast the warm-up of another system. */
+    private static final String PACKED = "packed";
+    /** The bytes of the longest datagram, for each value of {@code --aeron}. */
+    private static final Map<String, Integer> MTUS = Map.of(
+        "64k", MAX_UDP_PAYLOAD_LENGTH, "8k", 8 * 1024, "1408", MTU_LENGTH_DEFAULT, PACKED, MAX_UDP_PAYLOAD_LENGTH);
+    private static final int PORTS_OF_SIDE = 40;
+    private static final int MAX_BASE_PORT = 65_536 - (1 + MTUS.size()) * PORTS_OF_SIDE;
+    /** Aeron Cluster's timeouts must outlast the warm-ups of all other systems. */
     private static final int MAX_WARM_UP_S = 1800;
     private static final int CLEAN_UP_S = 180;
-    /** With fewer rounds, not even the lowest and the highest ratio enclose the median with 95 % confidence. */
-    private static final int ROUNDS_FOR_INTERVAL = 6;
 
     @Option(names = "--systems", split = ",",
         defaultValue = "ukehi," + UkehiSystem.IPC + "," + EmbeddedSystem.TITLE + "," + FloorSystem.TITLE,
         description = "The systems that take turns with Aeron Cluster.")
     private List<String> systems;
 
+    @Option(names = "--aeron", split = ",", paramLabel = "KIND", defaultValue = "64k,8k,1408," + PACKED,
+        description = "The Aeron Clusters. 64k, 8k and 1408 are the lengths of their datagrams, and each command is " +
+            "a message. " + PACKED + " has 64k, and its application packs many commands into a message.")
+    private List<String> kinds;
+
     @Option(names = "--outstanding", split = ",", defaultValue = "1024,4096,16384," + MAX_IN_FLIGHT,
         description = "The numbers in flight among which a sweep finds each system's best. One number needs no sweep.")
     private List<Integer> outstanding;
 
-    @Option(names = "--rounds", defaultValue = "7", description = "The turns of each system, of one second each.")
+    @Option(names = "--rounds", defaultValue = "7", description = "The turns of each side of a pair, a second each.")
     private int rounds;
 
     @Option(names = "--warmup", paramLabel = "TIME", defaultValue = "90s", converter = SecondsConverter.class,
@@ -65,7 +74,7 @@ final class Comparison implements Callable<Integer>
         description = "A new or empty directory for the members' files. It is removed at the end.")
     private Path directory;
 
-    @Option(names = "--port", defaultValue = "" + ClusterSettings.DEFAULT_PORT, description = "First of 100 ports.")
+    @Option(names = "--port", defaultValue = "" + ClusterSettings.DEFAULT_PORT, description = "First of 200 ports.")
     private int basePort;
 
     @Override
@@ -75,21 +84,20 @@ final class Comparison implements Callable<Integer>
         final List<String> chosen = ManagementFactory.getRuntimeMXBean().getInputArguments();
         final List<String> common = chosen.stream().filter(flag -> !AeronTuning.isForAeron(flag)).toList();
         final AeronTuning tuning = AeronTuning.ofThisMachine();
-        final List<String> tuned = tuning.flags(chosen);
-        printSettings(tuning, common, tuned);
-        try (StopSignal stop = new StopSignal(TimeUnit.SECONDS.toMillis(warmUpS + CLEAN_UP_S));
+        printSettings(tuning, common, tuning.flags(MTUS.get(kinds.getFirst()), chosen));
+        try (StopSignal stop = new StopSignal(TimeUnit.SECONDS.toMillis(CLEAN_UP_S));
             ScratchDirectory scratch = ScratchDirectory.open(directory.toAbsolutePath());
-            SideProcesses aeron = new SideProcesses(Systems.REFERENCE, settings(scratch, 0),
-                Stream.concat(common.stream(), tuned.stream()).toList(), stop))
+            Pairings pairings = new Pairings(kinds.stream()
+                .map(kind -> reference(kind, common, tuning.flags(MTUS.get(kind), chosen), scratch, stop)).toList(),
+                rounds, System.out))
         {
-            final Side reference = prepare("tuned " + Systems.REFERENCE, aeron);
             for (final String system : systems)
             {
-                try (SideProcesses processes = new SideProcesses(system, settings(scratch, 1), common, stop))
-                {
-                    compare(List.of(prepare(system, processes), reference));
-                }
+                pairings.compare(side(system, () -> new SideProcesses(system, settings(scratch, 0), common, stop)));
             }
+            System.out.printf(Locale.ROOT, "%nAll ratios. The systems on the left have datagrams of %,d bytes.%n",
+                MTU_LENGTH_DEFAULT);
+            pairings.summary().forEach(System.out::println);
             return 0;
         }
         catch (final IllegalStateException ex)
@@ -109,6 +117,10 @@ final class Comparison implements Callable<Integer>
         if (outstanding.isEmpty() || outstanding.stream().anyMatch(count -> count < 1 || count > MAX_IN_FLIGHT))
         {
             throw new IllegalArgumentException("--outstanding must be from 1 to " + MAX_IN_FLIGHT);
+        }
+        if (kinds.isEmpty() || !MTUS.keySet().containsAll(kinds) || Set.copyOf(kinds).size() < kinds.size())
+        {
+            throw new IllegalArgumentException("--aeron takes 64k, 8k, 1408 and " + PACKED + ", each at most once");
         }
         if (basePort < 1 || basePort > MAX_BASE_PORT)
         {
@@ -131,7 +143,8 @@ final class Comparison implements Callable<Integer>
             "with the durability BATCH,%napart from these flags of all JVMs:%n",
             LENGTH, tuning.cpus(), Runtime.version());
         common.forEach(flag -> System.out.println("  " + flag));
-        System.out.println("Aeron Cluster " + AeronVersion.VERSION + " has sync level 1, and also these flags:");
+        System.out.println("Aeron Cluster " + AeronVersion.VERSION + " has sync level 1. The first one also has " +
+            "these flags, and the others differ only in their MTUs:");
         tuned.forEach(flag -> System.out.println("  " + flag));
         if (tuning.isLimitedByKernel())
         {
@@ -147,27 +160,24 @@ final class Comparison implements Callable<Integer>
             basePort + side * PORTS_OF_SIDE, 0, null);
     }
 
-    private Side prepare(final String title, final Side.Load load) throws IOException
+    /** The title takes the MTU from the flags, because the user may have replaced it. */
+    private Side reference(
+        final String kind,
+        final List<String> common,
+        final List<String> tuned,
+        final ScratchDirectory scratch,
+        final StopSignal stop)
     {
-        System.out.printf("%n%s starts and warms up%n", title);
-        return new Side(title, load, System.out).prepare(outstanding, TimeUnit.SECONDS.toMillis(warmUpS));
+        final List<String> flags = Stream.concat(common.stream(), tuned.stream()).toList();
+        final String system = PACKED.equals(kind) ? PackedEcho.TITLE : Systems.REFERENCE;
+        final String prefix = "-D" + AeronTuning.MTU + "=";
+        final String mtu = flags.stream().filter(flag -> flag.startsWith(prefix)).findFirst().orElseThrow();
+        return side(system + " with MTU " + mtu.substring(prefix.length()),
+            () -> new SideProcesses(system, settings(scratch, 1 + kinds.indexOf(kind)), flags, stop));
     }
 
-    private void compare(final List<Side> sides) throws IOException
+    private Side side(final String title, final Side.Launcher launcher)
     {
-        final Turns<Side.Turn> turns = Turns.take(sides.size(), rounds, (side, round) -> sides.get(side).takeTurn());
-        System.out.printf("  %-20s %9s %11s %10s %10s %8s %6s%n",
-            "medians of " + rounds, "in flight", "echoes/s", "p50 us", "p99 us", "cpu ns", "jit %");
-        for (int i = 0; i < sides.size(); i++)
-        {
-            System.out.printf(Locale.ROOT, "  %-20s %,9d %,11.0f %,10.0f %,10.0f %,8.0f %6.1f%n",
-                sides.get(i).title(), sides.get(i).inFlight(), turns.median(i, Side.Turn::perSecond),
-                turns.median(i, Side.Turn::p50Us), turns.median(i, Side.Turn::p99Us),
-                turns.median(i, Side.Turn::cpuNs), 100 * turns.median(i, Side.Turn::compilerShare));
-        }
-        final Turns.Ratio ratio = turns.ratio(0, 1, Side.Turn::perSecond);
-        System.out.printf(Locale.ROOT, "  ratio of %s to the tuned %s: %.2f (%s: %.2f to %.2f)%n",
-            sides.getFirst().title(), Systems.REFERENCE, ratio.median(),
-            rounds < ROUNDS_FOR_INTERVAL ? "all rounds" : "95 % interval", ratio.low(), ratio.high());
+        return new Side(title, launcher, outstanding, TimeUnit.SECONDS.toMillis(warmUpS), System.out);
     }
 }

@@ -59,12 +59,12 @@ final class SideMain
     private static LoadResult load(final EchoCluster cluster, final ClusterSettings settings, final String[] words)
     {
         final long leadInNs = MILLISECONDS.toNanos(Long.parseLong(words[1]));
-        final WarmUp warmUp = WarmUp.untilQuiet(leadInNs, MILLISECONDS.toNanos(Long.parseLong(words[2])));
-        try (MachineWatch machine = new MachineWatch(warmUp, cluster.processes(), settings.directories()))
+        try (MachineWatch machine =
+            new MachineWatch(WarmUp.fixed(leadInNs), cluster.processes(), settings.directories()))
         {
             return new LoadGenerator(cluster, Comparison.LENGTH, cluster.idleStrategy(), LoadObserver.NONE)
                 .watchedBy(machine)
-                .closedLoop(Integer.parseInt(words[0]), leadInNs, MILLISECONDS.toNanos(Long.parseLong(words[3])));
+                .closedLoop(Integer.parseInt(words[0]), leadInNs, MILLISECONDS.toNanos(Long.parseLong(words[2])));
         }
     }
 }

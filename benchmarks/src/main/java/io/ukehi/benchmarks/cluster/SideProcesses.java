@@ -6,8 +6,10 @@ import io.ukehi.internal.cli.common.StopSignal;
 import io.ukehi.internal.os.Jvm;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
@@ -17,7 +19,7 @@ import org.agrona.CloseHelper;
  * The processes of one {@link Side}: a {@link SideMain} and its members. SIGSTOP holds them all between two loads, so
  * that neither their polling threads nor their compilers take CPU time from another side.
  */
-final class SideProcesses implements Side.Load, AutoCloseable
+final class SideProcesses implements Side.Load
 {
     private static final long EXIT_S = 15;
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -45,8 +47,7 @@ final class SideProcesses implements Side.Load, AutoCloseable
     }
 
     @Override
-    public Side.Turn run(final int inFlight, final long leadInMs, final long longestLeadInMs, final long measuredMs)
-        throws IOException
+    public Side.Turn run(final int inFlight, final long leadInMs, final long measuredMs) throws IOException
     {
         if (processes.isEmpty())
         {
@@ -54,8 +55,9 @@ final class SideProcesses implements Side.Load, AutoCloseable
             processes = Stream.concat(client.descendants(), Stream.of(client.toHandle())).toList();
         }
         signal("-CONT");
-        client.outputWriter(StandardCharsets.US_ASCII)
-            .append(inFlight + " " + leadInMs + " " + longestLeadInMs + " " + measuredMs + "\n").flush();
+        // A PrintStream does not throw if the client has ended, and the missing answer then tells so.
+        new PrintStream(client.getOutputStream(), true, StandardCharsets.US_ASCII)
+            .println(inFlight + " " + leadInMs + " " + measuredMs);
         final String[] words = readAnswer().split(" ");
         signal("-STOP");
         return new Side.Turn(parseDouble(words[0]), parseDouble(words[1]), parseDouble(words[2]),
@@ -73,11 +75,11 @@ final class SideProcesses implements Side.Load, AutoCloseable
             }
             System.err.println(title + ": " + line);
         }
-        throw new IllegalStateException(
-            stop.isAsked() ? "stopped by a signal" : "the client of " + title + " has ended");
+        throw stop.isAsked() ? new CancellationException("stopped by a signal") :
+            new IllegalStateException("the client of " + title + " has ended");
     }
 
-    /** Returns null at the end, and soon after a signal, because a warm-up can take minutes. */
+    /** Returns null at the end, and soon after a signal, because a start can take a minute. */
     private String readLine(final BufferedReader in) throws IOException
     {
         while (!in.ready() && client.isAlive() && !stop.isAsked())

@@ -61,6 +61,7 @@ final class Systems implements Iterable<String>
         {
             case EmbeddedSystem.TITLE -> new EmbeddedSystem();
             case FloorSystem.TITLE -> new FloorSystem();
+            case PackedEcho.TITLE -> new AeronClusterSystem(List.of(), ThreadingMode.SHARED, true);
             default -> named(name);
         };
     }

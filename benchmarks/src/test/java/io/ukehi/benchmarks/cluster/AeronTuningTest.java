@@ -26,7 +26,7 @@ class AeronTuningTest
         final AeronTuning tuning = new AeronTuning(2, 212_992, SOCKET_LENGTH);
 
         assertTrue(tuning.isLimitedByKernel());
-        assertTrue(tuning.flags(List.of()).contains("-Daeron.rcv.initial.window.length=212992"));
+        assertTrue(tuning.flags(8192, List.of()).contains("-Daeron.rcv.initial.window.length=212992"));
     }
 
     @Test
@@ -38,8 +38,15 @@ class AeronTuningTest
             flags.stream().filter(flag -> flag.contains("aeron.mtu") || flag.contains("other")).toList());
     }
 
+    @Test
+    void shouldSendNoLongerDatagramsOnTheControlStreams()
+    {
+        assertTrue(flags(2).containsAll(List.of("-Daeron.mtu.length=1408", "-Daeron.archive.control.mtu.length=1408",
+            "-Daeron.cluster.consensus.channel=aeron:udp?term-length=64k|mtu=1408")));
+    }
+
     private static List<String> flags(final int cpus, final String... chosen)
     {
-        return new AeronTuning(cpus, SOCKET_LENGTH, SOCKET_LENGTH).flags(List.of(chosen));
+        return new AeronTuning(cpus, SOCKET_LENGTH, SOCKET_LENGTH).flags(1408, List.of(chosen));
     }
 }

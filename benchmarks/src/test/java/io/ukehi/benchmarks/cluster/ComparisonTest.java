@@ -34,7 +34,7 @@ class ComparisonTest
     void shouldRefuseWrongOptionsBeforeItStartsAnything()
     {
         for (final String option : List.of("--rounds=0", "--outstanding=0", "--outstanding=65537", "--warmup=31m",
-            "--systems=none", "--systems=ukehi-one-thread"))
+            "--systems=none", "--systems=ukehi-one-thread", "--aeron=4k", "--aeron=8k,8k", "--port=65400"))
         {
             final Comparison comparison = CommandLine.populateCommand(new Comparison(), option);
             assertThrows(IllegalArgumentException.class, comparison::call, option);
@@ -69,7 +69,8 @@ class ComparisonTest
     {
         final Path output = directory.resolve("output");
         final Process bench = Jvm.brief(Jvm.FAST_SOCKETS, OVERRIDE).program(ClusterBenchmark.class, "compare",
-            "--outstanding=4", "--rounds=1", "--warmup=0", "--port", PORT, "--directory", directory.resolve("logs"))
+            "--aeron=1408,packed", "--outstanding=4", "--rounds=1", "--warmup=0", "--port", PORT,
+            "--directory", directory.resolve("logs"))
             .redirectErrorStream(true).redirectOutput(output.toFile()).start();
         final Set<ProcessHandle> paused = new HashSet<>();
         try
@@ -79,7 +80,7 @@ class ComparisonTest
                 bench.descendants().filter(process -> read(process, "status").contains("(stopped)")).forEach(process ->
                 {
                     final String line = read(process, "cmdline");
-                    assertEquals(line.contains("\0" + Systems.REFERENCE + "\0"), line.contains(OVERRIDE), line);
+                    assertEquals(line.contains("\0" + Systems.REFERENCE), line.contains(OVERRIDE), line);
                     paused.add(process);
                 });
             }
@@ -93,8 +94,10 @@ class ComparisonTest
         final String text = Files.readString(output);
         assertEquals(0, bench.exitValue(), text);
         assertTrue(text.contains(OVERRIDE), text);
-        assertEquals(4, text.lines().filter(line -> line.contains("ratio of")).count(), text);
-        assertEquals(19, paused.size(), "five clients and their members, of which one is embedded");
+        assertEquals(8, text.lines().filter(line -> line.contains("ratio of")).count(), text);
+        assertTrue(text.contains("ratio of ukehi to aeron-cluster with MTU 1408: "), text);
+        assertTrue(text.contains("ratio of floor to aeron-cluster-packed with MTU 65504: "), text);
+        assertEquals(23, paused.size(), "six clients and their members, of which one is embedded");
         assertEquals(List.of(), paused.stream().filter(ProcessHandle::isAlive).toList());
         assertFalse(Files.exists(directory.resolve("logs")));
     }

@@ -14,18 +14,17 @@ import org.junit.jupiter.api.io.TempDir;
 class FloorLogTest
 {
     @Test
-    void shouldWriteBothPartsWhenABatchPassesTheEndOfTheRing(@TempDir final Path directory) throws Exception
+    void shouldWriteBothPartsWhenAMessagePassesTheEndOfTheRing(@TempDir final Path directory) throws Exception
     {
         final Semaphore syncs = new Semaphore(0);
         final UnsafeBuffer bytes = new UnsafeBuffer(new byte[]{1, 2, 3});
-        final int lastOffset = FloorLog.CAPACITY - FloorLog.ENTRY_LENGTH;
+        final int lastOffset = FloorLog.CAPACITY - 1;
         try (FloorLog log = new FloorLog(directory.resolve("log"), syncs::release))
         {
-            log.append(bytes, 0, 1, lastOffset);
+            log.append(new UnsafeBuffer(new byte[lastOffset]), 0, lastOffset);
             log.submit();
             assertTrue(syncs.tryAcquire(1, TimeUnit.MINUTES));
-            log.append(bytes, 1, 1, FloorLog.ENTRY_LENGTH);
-            log.append(bytes, 2, 1, FloorLog.ENTRY_LENGTH);
+            log.append(bytes, 1, 2);
             log.submit();
             assertTrue(syncs.tryAcquire(2, 1, TimeUnit.MINUTES));
             assertEquals(log.end(), log.durable());

@@ -1,14 +1,15 @@
 package io.ukehi.benchmarks.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.util.Iterator;
 import java.util.List;
-import java.util.function.BooleanSupplier;
-import java.util.function.IntToDoubleFunction;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 
 class SideTest
@@ -19,8 +20,8 @@ class SideTest
     @Test
     void shouldChooseTheBestNumberInFlightWhenAnotherHasOneLuckyTurn() throws IOException
     {
-        final Side side = side(inFlight -> 2 == loadCount ? 9000 : 20 == inFlight ? 500 : 100, () -> true)
-            .prepare(List.of(10, 20, 30, 40), 0);
+        final Side side =
+            start(List.of(10, 20, 30, 40), 0, inFlight -> turn(2 == loadCount ? 9000 : 20 == inFlight ? 500 : 100));
         final int sweptCount = loadCount;
 
         assertEquals(20, side.inFlight());
@@ -29,31 +30,68 @@ class SideTest
     }
 
     @Test
+    void shouldChooseTheBestNumberInFlightWhenMostOfItsTurnsAreDisturbed() throws IOException
+    {
+        final Iterator<Integer> rates = List.of(300, 900, 400, 350, 950).iterator();
+
+        assertEquals(20, start(List.of(10, 20), 0, inFlight -> turn(20 == inFlight ? rates.next() : 600)).inFlight());
+    }
+
+    @Test
     void shouldOnlyWarmUpWhenThereIsOneNumberInFlight() throws IOException
     {
-        assertEquals(7, side(inFlight -> 1, () -> true).prepare(List.of(7), 0).inFlight());
+        assertEquals(7, start(List.of(7), 0, inFlight -> turn(1)).inFlight());
         assertEquals(1, loadCount);
+    }
+
+    @Test
+    void shouldWarmUpUntilTheCompilersAreQuietInASteadyTurn() throws IOException
+    {
+        start(List.of(7), 60_000, inFlight -> new Side.Turn(1, 0, 0, 0, loadCount < 4 ? 0.5 : 0.01, 4 != loadCount));
+
+        assertEquals(5, loadCount);
+    }
+
+    @Test
+    void shouldEndTheWarmUpWhenTheCompilersStayBusy() throws IOException
+    {
+        start(List.of(7), 9000, inFlight -> new Side.Turn(1, 0, 0, 0, 0.5, true));
+
+        assertEquals(4, loadCount);
     }
 
     @Test
     void shouldRepeatAndReportATurnWhenItWasNotSteady() throws IOException
     {
-        assertEquals(3, side(inFlight -> loadCount, () -> loadCount > 2).takeTurn().perSecond());
+        final Side side = start(List.of(7), 0, inFlight -> new Side.Turn(loadCount, 0, 0, 0, 0, loadCount > 3));
+
+        assertEquals(4, side.takeTurn().perSecond());
         assertEquals(2, output.toString().lines().filter(line -> line.contains("does not count")).count());
     }
 
     @Test
-    void shouldGiveUpWhenNoTurnIsSteady()
+    void shouldGiveUpWhenNoTurnIsSteady() throws IOException
     {
-        assertThrows(IllegalStateException.class, side(inFlight -> 1, () -> false)::takeTurn);
+        final Side side = start(List.of(7), 0, inFlight -> new Side.Turn(1, 0, 0, 0, 0, false));
+
+        assertThrows(IllegalStateException.class, side::takeTurn);
+        assertFalse(side.isRunning());
     }
 
-    private Side side(final IntToDoubleFunction rate, final BooleanSupplier isSteady)
+    private static Side.Turn turn(final double perSecond)
     {
-        return new Side("some", (inFlight, leadInMs, longestLeadInMs, measuredMs) ->
+        return new Side.Turn(perSecond, 0, 0, 0, 0, true);
+    }
+
+    private Side start(final List<Integer> candidates, final long warmUpMs, final IntFunction<Side.Turn> turns)
+        throws IOException
+    {
+        final Side side = new Side("some", () -> (inFlight, leadInMs, measuredMs) ->
         {
             loadCount++;
-            return new Side.Turn(rate.applyAsDouble(inFlight), 0, 0, 0, 0, isSteady.getAsBoolean());
-        }, new PrintStream(output));
+            return turns.apply(inFlight);
+        }, candidates, warmUpMs, new PrintStream(output));
+        side.start();
+        return side;
     }
 }

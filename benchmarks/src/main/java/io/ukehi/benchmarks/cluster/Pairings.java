@@ -1,0 +1,102 @@
+package io.ukehi.benchmarks.cluster;
+
+import io.ukehi.benchmarks.Turns;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CancellationException;
+import org.agrona.CloseHelper;
+
+/**
+ * Lets systems take turns with references, one pair at a time. The references stay throughout, because their timeouts
+ * allow long pauses. A system has default timeouts, so it starts after them, and waits only for single turns.
+ */
+final class Pairings implements AutoCloseable
+{
+    static final int MAX_RESTARTS = 3;
+
+    /** With fewer rounds, not even the lowest and the highest ratio enclose the median with 95 % confidence. */
+    private static final int ROUNDS_FOR_INTERVAL = 6;
+
+    private final List<Side> references;
+    private final int rounds;
+    private final PrintStream out;
+    private final List<String> summary = new ArrayList<>();
+
+    Pairings(final List<Side> references, final int rounds, final PrintStream out)
+    {
+        this.references = references;
+        this.rounds = rounds;
+        this.out = out;
+    }
+
+    /**
+     * Compares a system with each reference, and closes it. If a reference fails, all rounds of its pair are repeated,
+     * because a cluster that has lost a member is faster before anyone notices. A failure of the system is thrown.
+     */
+    void compare(final Side system) throws IOException
+    {
+        int done = 0;
+        for (int restarts = 0; done < references.size(); restarts++)
+        {
+            try (system)
+            {
+                for (final Side reference : references.subList(done, references.size()))
+                {
+                    reference.start();
+                }
+                system.start();
+                for (; done < references.size(); done++)
+                {
+                    compare(List.of(system, references.get(done)));
+                }
+            }
+            catch (final IllegalStateException ex)
+            {
+                if (ex instanceof CancellationException || MAX_RESTARTS == restarts ||
+                    references.stream().allMatch(Side::isRunning))
+                {
+                    throw ex;
+                }
+                out.println("  " + ex.getMessage() + ". It starts anew, and the rounds of its pair begin again.");
+            }
+        }
+    }
+
+    private void compare(final List<Side> sides) throws IOException
+    {
+        // The reference has rested for long, so its first turn does not count.
+        sides.getLast().takeTurn();
+        final Turns<Side.Turn> turns = Turns.take(sides.size(), rounds, (side, round) -> sides.get(side).takeTurn());
+        out.printf("%n  %-36s %9s %11s %10s %10s %8s %6s%n",
+            "medians of " + rounds, "in flight", "echoes/s", "p50 us", "p99 us", "cpu ns", "jit %");
+        for (int i = 0; i < sides.size(); i++)
+        {
+            out.printf(Locale.ROOT, "  %-36s %,9d %,11.0f %,10.0f %,10.0f %,8.0f %6.1f%n",
+                sides.get(i).title(), sides.get(i).inFlight(), turns.median(i, Side.Turn::perSecond),
+                turns.median(i, Side.Turn::p50Us), turns.median(i, Side.Turn::p99Us),
+                turns.median(i, Side.Turn::cpuNs), 100 * turns.median(i, Side.Turn::compilerShare));
+        }
+        final Turns.Ratio ratio = turns.ratio(0, 1, Side.Turn::perSecond);
+        final String text = String.format(Locale.ROOT, "%.2f (%s: %.2f to %.2f)", ratio.median(),
+            rounds < ROUNDS_FOR_INTERVAL ? "all rounds" : "95 % interval", ratio.low(), ratio.high());
+        out.println("  ratio of " + sides.getFirst().title() + " to " + sides.getLast().title() + ": " + text);
+        summary.add(String.format(Locale.ROOT, "  %-14s %,11.0f/s   %-36s %,11.0f/s   %s",
+            sides.getFirst().title(), turns.median(0, Side.Turn::perSecond),
+            sides.getLast().title(), turns.median(1, Side.Turn::perSecond), text));
+    }
+
+    /** A line for each pair so far, with both rates and their ratio. */
+    List<String> summary()
+    {
+        return summary;
+    }
+
+    @Override
+    public void close()
+    {
+        CloseHelper.closeAll(references);
+    }
+}

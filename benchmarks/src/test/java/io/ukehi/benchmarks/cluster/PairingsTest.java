@@ -1,0 +1,108 @@
+package io.ukehi.benchmarks.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.function.IntToDoubleFunction;
+import org.junit.jupiter.api.Test;
+
+class PairingsTest
+{
+    private final PrintStream out = new PrintStream(OutputStream.nullOutputStream());
+    private final List<String> launched = new ArrayList<>();
+
+    @Test
+    void shouldKeepTheReferencesForAllSystems() throws IOException
+    {
+        final Pairings pairings = pairings(side("a", load -> 100), side("b", load -> 50));
+        final Side first = side("first", load -> 200);
+        pairings.compare(first);
+        assertFalse(first.isRunning());
+        pairings.compare(side("second", load -> 300));
+
+        assertEquals(List.of("a", "b", "first", "second"), launched);
+        assertRatios(pairings, "2.00", "4.00", "3.00", "6.00");
+    }
+
+    @Test
+    void shouldRepeatAllRoundsOfOnlyThatPairWhenAReferenceFails() throws IOException
+    {
+        final Pairings pairings =
+            pairings(side("a", load -> 100), side("b", load -> load < 5 ? 900 : 5 == load ? fail() : 50));
+        pairings.compare(side("system", load -> 200));
+
+        assertEquals(List.of("a", "b", "system", "b", "system"), launched);
+        assertRatios(pairings, "2.00", "4.00");
+    }
+
+    @Test
+    void shouldGiveUpWhenAReferenceKeepsFailing()
+    {
+        final Pairings pairings = pairings(side("a", load -> fail()));
+
+        assertThrows(IllegalStateException.class, () -> pairings.compare(side("system", load -> 1)));
+        assertEquals(Collections.nCopies(1 + Pairings.MAX_RESTARTS, "a"), launched);
+    }
+
+    @Test
+    void shouldNotHideAFailureOfTheSystem()
+    {
+        final Pairings pairings = pairings(side("a", load -> 1));
+
+        assertThrows(IllegalStateException.class, () -> pairings.compare(side("system", load -> fail())));
+        assertEquals(List.of("a", "system"), launched);
+    }
+
+    @Test
+    void shouldStartNothingAfterASignal()
+    {
+        final Pairings pairings = pairings(side("a", load ->
+        {
+            throw new CancellationException();
+        }));
+
+        assertThrows(CancellationException.class, () -> pairings.compare(side("system", load -> 1)));
+        assertEquals(List.of("a"), launched);
+    }
+
+    private static void assertRatios(final Pairings pairings, final String... ratios)
+    {
+        assertEquals(ratios.length, pairings.summary().size());
+        for (int i = 0; i < ratios.length; i++)
+        {
+            final String line = pairings.summary().get(i);
+            assertTrue(line.endsWith("%1$s (all rounds: %1$s to %1$s)".formatted(ratios[i])), line);
+        }
+    }
+
+    private static double fail()
+    {
+        throw new IllegalStateException("lost a member");
+    }
+
+    private Pairings pairings(final Side... references)
+    {
+        return new Pairings(List.of(references), 3, out);
+    }
+
+    /** @param rate of each load, which count from 1 through all clusters of the side. */
+    private Side side(final String title, final IntToDoubleFunction rate)
+    {
+        final int[] loadCount = {0};
+        return new Side(title, () ->
+        {
+            launched.add(title);
+            return (inFlight, leadInMs, measuredMs) ->
+                new Side.Turn(rate.applyAsDouble(++loadCount[0]), 0, 0, 0, 0, true);
+        }, List.of(1), 0, out);
+    }
+}
