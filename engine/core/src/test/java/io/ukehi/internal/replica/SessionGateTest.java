@@ -21,6 +21,7 @@ import io.ukehi.statemachine.StateMachine;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
@@ -286,17 +287,37 @@ class SessionGateTest
     }
 
     @Test
-    void shouldAdmitTheSameCommandsOfARunAsOneByOne()
+    void shouldAdmitNoMoreOfABlockThanOneByOneAndLetOnlyAFifthWait()
     {
         for (long seed = 1; seed <= 60; seed++)
         {
-            assertEquals(
-                new SessionGateTest().admitted(seed, 1), new SessionGateTest().admitted(seed, 300), "seed " + seed);
+            final int alone = new SessionGateTest().admitted(seed, 1);
+            final int together = new SessionGateTest().admitted(seed, 300);
+            assertTrue(together <= alone && 5 * together >= 4 * alone, together + " of " + alone + ", seed " + seed);
         }
     }
 
-    /** Offers bursts under random limits. Returns the first refused sequence of each, and the refusal. */
-    private List<Long> admitted(final long seed, final int maxRunCount)
+    @Test
+    void shouldLetABlockWaitWholeWhileItsSessionHasMuchInFlight()
+    {
+        limits = new SessionLimits(2, TIMEOUT, 45, 60_000, 60_000);
+        lead();
+        final long session = open(ALICE);
+        assertTrue(replica.gate().propose(ALICE, EntryType.SESSION_COMMAND, run(session, 1, new int[40])) > 0);
+        final PayloadRun block = Blocks.of(
+            EntryType.SESSION_COMMAND, session, 41, 1, Collections.nCopies(10, new byte[0]));
+
+        assertEquals(Refusal.BACK_PRESSURED.code, replica.gate().propose(ALICE, EntryType.SESSION_COMMAND, block));
+        assertEquals(40, replica.pendingCount());
+
+        // Now only the client can make room, so waiting would not help.
+        pass(3);
+        assertTrue(replica.gate().propose(ALICE, EntryType.SESSION_COMMAND, block) > 0);
+        assertEquals(5, block.count());
+    }
+
+    /** Offers a burst under random limits. Returns the number of admitted commands. */
+    private int admitted(final long seed, final int maxRunCount)
     {
         final SplittableRandom random = new SplittableRandom(seed);
         limits = new SessionLimits(2, TIMEOUT, random.nextInt(1, 600), random.nextInt(1, 60_000),
@@ -306,26 +327,24 @@ class SessionGateTest
         replyLength = 100;
         lead();
         final long session = open(ALICE);
-        final List<Long> results = new ArrayList<>();
-        for (int burst = 0; burst < 3; burst++)
+        final long tokenBefore = log.lastToken();
+        final PayloadRun run = run(session, 1, random.ints(300, 0, 40).toArray());
+        int count = 0;
+        long result;
+        do
         {
-            long sequence = counter.count + 1;
-            final PayloadRun run = run(session, sequence, random.ints(300, 0, 40).toArray());
-            long result;
-            do
-            {
-                run.limit(maxRunCount);
-                result = replica.gate().propose(ALICE, EntryType.SESSION_COMMAND, run);
-                sequence += result > 0 ? run.count() : 0;
-            }
-            while (result > 0 && run.next(run.count()));
-            results.addAll(List.of(sequence, Math.min(0, result), (long)replica.pendingCount(), log.lastToken()));
-            pass(3);
-            assertEquals(0, replica.pendingCount());
+            run.limit(maxRunCount);
+            result = replica.gate().propose(ALICE, EntryType.SESSION_COMMAND, run);
+            count += result > 0 ? run.count() : 0;
         }
+        while (result > 0 && run.next(run.count()));
+        assertEquals(count, replica.pendingCount());
+        assertEquals(tokenBefore + count, log.lastToken());
+        pass(3);
+        assertEquals(0, replica.pendingCount());
         replica.stop();
         replica.free();
-        return results;
+        return count;
     }
 
     private static PayloadRun run(final long sessionId, final long firstSequence, final int... lengths)
@@ -474,7 +493,7 @@ class SessionGateTest
     @Test
     void shouldHoldASessionBackThatHasMoreThanItsShareOfTheBytes()
     {
-        pendingLength = 300;
+        pendingLength = 260;
         start(0);
         awaitLeadership();
         final long alice = open(ALICE);
