@@ -146,6 +146,7 @@ final class NodeStorage
         return new LogConfig()
             .segmentLength(context.segmentLength())
             .maxPayloadLength(Math.max(Block.MAX_LENGTH, SessionGate.payloadLength(context.maxCommandLength())))
+            .furtherSpareLength(context.parts.furtherSpareLength())
             .durability(context.durability())
             .isMapped(WriteMode.MAPPED == context.writeMode())
             .corruptionPolicy(context.corruptionPolicy())

@@ -25,6 +25,7 @@ public final class LogConfig
 
     int segmentLength = SEGMENT_LENGTH_DEFAULT;
     int maxPayloadLength = MAX_PAYLOAD_LENGTH_DEFAULT;
+    long furtherSpareLength;
     int allocationSliceLength = 512 * 1024;
     int pageLength = StorageFile.PAGE_LENGTH;
     Durability durability = Durability.BATCH;
@@ -70,6 +71,13 @@ public final class LogConfig
     public LogConfig maxPayloadLength(final int bytes)
     {
         maxPayloadLength = bytes;
+        return this;
+    }
+
+    /** Bytes of spare files that the log may keep beyond the usual ones, because it gives up more at once. */
+    public LogConfig furtherSpareLength(final long bytes)
+    {
+        furtherSpareLength = bytes;
         return this;
     }
 

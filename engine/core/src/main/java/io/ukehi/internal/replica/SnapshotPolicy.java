@@ -56,6 +56,9 @@ public record SnapshotPolicy(
 
     /** Default of {@link #minLogBytes()}: 64 MiB. Even the smallest snapshot costs files and several fsyncs. */
     public static final int MIN_LOG_BYTES_DEFAULT = 64 * 1024 * 1024;
+    private static final int MAX_LOG_FACTOR = 4;
+    private static final int DISK_PER_LOG = 64;
+
     /** Entries that were applied within this time can be replayed in about as long, however slow each of them is. */
     public static final long MIN_LOG_WAIT_NS = 10_000_000_000L;
 
@@ -154,6 +157,16 @@ public record SnapshotPolicy(
     {
         return new SnapshotPolicy(entries, bytes, intervalNs, minEntries, tailEntries, lagEntries, sliceLength,
             logPercent, minLogBytes, maxLogBytes, bytesPerSecond, newSegmentLength, newLeastBytesPerSecond);
+    }
+
+    /**
+     * The log that a small state waits for on a disk of this size: {@link #minLogBytes()}, or on a large disk up to
+     * four times as much. A busy member would otherwise write its kept replies several times a second.
+     */
+    public long leastLogOn(final long diskLength)
+    {
+        final long most = Math.clamp(maxLogBytes, minLogBytes, MAX_LOG_FACTOR * minLogBytes);
+        return Math.clamp(diskLength / DISK_PER_LOG, minLogBytes, most);
     }
 
     boolean isAdaptive()
