@@ -183,22 +183,32 @@ public enum FaultKind
     SENDER_OVERTAKEN,
     /** A named sender gets a reply that the holder before it has missed. */
     REPLY_INHERITED,
-    /** A command continues a run of commands; see {@code Runs}. */
-    COMMAND_IN_RUN,
-    /** A command inside a run throws. */
-    FAILURE_IN_RUN,
-    /** A member skips a command inside a run, because the log records its failure. */
-    SKIP_IN_RUN,
+    /** Another command follows a command in its block; see {@code BlockEvents}. */
+    COMMAND_IN_BLOCK,
+    /** A leader takes only the last commands of a message, because it has had the others. */
+    REPETITION_IN_BLOCK,
+    /** A command inside a block throws. */
+    FAILURE_IN_BLOCK,
+    /** A member skips a command inside a block, because the log records its failure. */
+    SKIP_IN_BLOCK,
     /** A leader takes only the first commands of a message, because a limit is reached. */
-    LIMIT_IN_RUN,
-    /** The state machine closes a session inside its run. */
-    CLOSE_IN_RUN,
-    /** A snapshot ends inside a run. */
-    SNAPSHOT_IN_RUN,
-    /** A new leader has only the first commands of a run. */
-    LEADER_CHANGE_IN_RUN,
-    /** A node has lost the end of its log, and recovers only the first commands of a run. */
-    CRASH_IN_RUN,
+    LIMIT_IN_BLOCK,
+    /** The state machine closes a session inside its block. */
+    CLOSE_IN_BLOCK,
+    /** A cycle ends inside a block. */
+    PAUSE_IN_BLOCK,
+    /** A process ends when it has applied only the first commands of a block. */
+    CRASH_IN_BLOCK,
+    /** A start finds that the write of a block has not come to its end. */
+    TORN_BLOCK,
+    /** The disk damages a durable block. */
+    DAMAGED_BLOCK,
+    /** A peer's copy replaces a damaged block. */
+    REPAIRED_BLOCK,
+    /** A follower removes a block that its leader does not have. */
+    TRUNCATED_BLOCK,
+    /** A subscriber begins inside a block. */
+    READER_IN_BLOCK,
     /** The request of a program that embeds a node is lost. */
     LOST_REQUEST,
     /** The answer to such a program is lost. */

@@ -8,9 +8,11 @@ import io.ukehi.internal.checks.CheckPolicy;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.SegmentedLog;
+import io.ukehi.internal.protocol.Block;
 import io.ukehi.internal.raft.ClusterListener;
 import io.ukehi.internal.raft.DifferentStateException;
 import io.ukehi.internal.raft.KeyTerms;
+import io.ukehi.internal.raft.PayloadRun;
 import io.ukehi.internal.replica.MemberStart;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.replica.ReplicaLimits;
@@ -28,9 +30,9 @@ import io.ukehi.internal.transport.PeerPublisher;
 import io.ukehi.log.StorageException;
 import io.ukehi.raft.Role;
 import io.ukehi.sim.SimDisk;
+import io.ukehi.sim.SimDiskFaults;
 import io.ukehi.sim.SimDiskFaults.Fate;
 import io.ukehi.sim.SimDiskFaults.Operation;
-import io.ukehi.sim.SimDiskFaults;
 import io.ukehi.sim.SimRandom;
 import io.ukehi.sim.Violation;
 import io.ukehi.sim.environment.Rule;
@@ -369,6 +371,21 @@ public abstract class SteppedMember implements RunningMember, ReplicaListener, P
     public final boolean isReady()
     {
         return null != replica && !replica.isRecovering();
+    }
+
+    /** Proposes a command so many times in one block, as a program that embeds this member does. */
+    public void proposeBlock(final byte[] command, final int count)
+    {
+        final int room = Block.roomOf(command.length);
+        final UnsafeBuffer bodies = new UnsafeBuffer(new byte[count * room]);
+        final PayloadRun block = new PayloadRun(count);
+        block.begin(bodies, 0, 0);
+        for (int i = 0; i < count; i++)
+        {
+            bodies.putBytes(i * room, command);
+            block.add(i * room, command.length);
+        }
+        replica.propose(block);
     }
 
     public final boolean isLeader()

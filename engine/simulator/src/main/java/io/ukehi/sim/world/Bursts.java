@@ -20,7 +20,7 @@ final class Bursts
     Bursts(final SimRandom random, final boolean arePossible)
     {
         this.random = random;
-        length = arePossible && 0 == random.nextInt(4) ? random.between(4, 4 + random.nextInt(MAX_LENGTH - 3)) : 0;
+        length = arePossible && 0 == random.nextInt(3) ? random.between(4, 4 + random.nextInt(MAX_LENGTH - 3)) : 0;
     }
 
     /**

@@ -96,6 +96,13 @@ final class ClientWire
         }
     }
 
+    /** The sequence of the first command in a message with commands. */
+    static long firstSequenceOf(final DirectBuffer message)
+    {
+        return new CommandRecordDecoder().wrap(message, HEADER_LENGTH + CommandDecoder.BLOCK_LENGTH,
+            CommandRecordDecoder.BLOCK_LENGTH, CommandRecordDecoder.SCHEMA_VERSION).sequence();
+    }
+
     /** The sequence of the last command in a message; 0 if it has none. */
     static long lastSequenceOf(final DirectBuffer message)
     {

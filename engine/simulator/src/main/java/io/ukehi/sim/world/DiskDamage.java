@@ -187,7 +187,7 @@ final class DiskDamage
             while (at < end && EntryFrame.length(buffer, at) >= EntryFrame.HEADER_LENGTH)
             {
                 final int length = EntryFrame.length(buffer, at);
-                if (EntryFrame.index(buffer, at) == index)
+                if (EntryFrame.index(buffer, at) <= index && index <= EntryFrame.lastIndex(buffer, at))
                 {
                     return strike(node, name, at + random.nextInt(Math.min(length, end - at)), end);
                 }
@@ -251,9 +251,27 @@ final class DiskDamage
         }
         struck[node.id()] = new Before(name, contents);
         world.hit(kind);
+        if (isInBlock(new UnsafeBuffer(contents), at))
+        {
+            world.hit(FaultKind.DAMAGED_BLOCK);
+        }
         say(node, kind, name, from);
         disk.overwrite(name, from, bytes);
         return true;
+    }
+
+    private static boolean isInBlock(final UnsafeBuffer segment, final int position)
+    {
+        int at = SegmentHeader.LENGTH;
+        while (at <= position && EntryFrame.length(segment, at) >= EntryFrame.HEADER_LENGTH)
+        {
+            if (position - at < EntryFrame.length(segment, at))
+            {
+                return EntryFrame.more(segment, at) > 0;
+            }
+            at += EntryFrame.alignedLength(segment, at);
+        }
+        return false;
     }
 
     private void say(final SimNode node, final FaultKind kind, final String name, final int offset)

@@ -28,7 +28,7 @@ final class FailingMachine extends WrappedMachine
         if (header.sessionId() < 0 ? world.workload().isDoomed((int)header.correlationId()) :
             header.sessionId() > 0 && world.users().dooms(world.calls().of(header), header.index()))
         {
-            world.runs().onApplied(FaultKind.FAILURE_IN_RUN, header.index());
+            world.blocks().onApplied(FaultKind.FAILURE_IN_BLOCK, header.index());
             isPlanned = true;
             world.hit(FaultKind.COMMAND_THROWS);
             throw new IllegalStateException("the command is doomed");
@@ -39,7 +39,7 @@ final class FailingMachine extends WrappedMachine
     @Override
     public void onSkipped(final CommandHeader header, final Callback callback, final long id)
     {
-        world.runs().onApplied(FaultKind.SKIP_IN_RUN, header.index());
+        world.blocks().onApplied(FaultKind.SKIP_IN_BLOCK, header.index());
         super.onSkipped(header, callback, id);
     }
 

@@ -240,8 +240,8 @@ final class FaultInjector
         }
     }
 
-    /** A run is in flight only briefly, so a leader that ends at a random time hardly ever leaves a part of one. */
-    void onRunAppended(final SimNode leader)
+    /** A block is in flight only briefly, so a leader that ends at a random time hardly ever tears or strands one. */
+    void onBlockAppended(final SimNode leader)
     {
         if (settings.burstLength() > 0 && !world.isHealed() && !world.latecomers().isInFlight() &&
             settings.crashWeight > 0 && 0 == random.nextInt(64))

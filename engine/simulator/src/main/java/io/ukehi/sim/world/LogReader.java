@@ -89,6 +89,7 @@ final class LogReader extends User
             model.continueAt(Math.max(1, nextIndex - random.nextInt(100)));
             from = Position.ofIndex(nextIndex);
         }
+        world.blocks().onApplied(FaultKind.READER_IN_BLOCK, from.index() - 1);
         isClosed = false;
         final int[] voters = world.users().members().voters();
         final int[] members = happens(2) ? new int[]{voters[random.nextInt(voters.length)]} : voters;

@@ -4,6 +4,7 @@ import io.ukehi.log.StorageException;
 import io.ukehi.sim.FaultKind;
 import io.ukehi.sim.SimDisk;
 import io.ukehi.sim.SimRandom;
+import io.ukehi.sim.environment.Rule;
 import io.ukehi.sim.environment.RunningMember;
 import io.ukehi.sim.environment.SimClock;
 import io.ukehi.sim.environment.SimEvent;
@@ -59,7 +60,9 @@ final class NodeEvents
             world.invariants().afterStep(node);
             world.members().check(node);
             world.users().afterStep(node);
-            world.runs().onApplied(FaultKind.SNAPSHOT_IN_RUN, node.snapshotIndex());
+            world.blocks().onApplied(FaultKind.PAUSE_IN_BLOCK, node.replica().appliedIndex());
+            Rule.check(!world.blocks().isContinued(node.digestAt(node.snapshotIndex())),
+                "a snapshot ends with a whole frame", node.id(), node.snapshotIndex());
             if (world.hasKeys())
             {
                 world.keys().check(node);

@@ -99,9 +99,10 @@ final class ObservedLog implements RaftLog
             "what was in the log is the same after a restart", node.id(), last);
         attempted = NONE;
         truncatingFrom = Long.MAX_VALUE;
-        if (last + 1 < before.length)
+        Rule.check(!node.world().blocks().isContinued(digests[last]), "a log ends with a whole frame", node.id(), last);
+        if (last + 1 < before.length && node.recovery().tornBytes() > 0)
         {
-            node.world().runs().onEndOfLog(FaultKind.CRASH_IN_RUN, digests[last]);
+            node.world().blocks().onEvent(FaultKind.TORN_BLOCK, before[last + 1]);
         }
     }
 
@@ -168,7 +169,7 @@ final class ObservedLog implements RaftLog
                 terms[i] = cursor.term();
                 tokens[i] = cursor.token();
                 digests[i] = digest(digests[i - 1], crc, cursor.frameLength(), tokens[i], terms[i]);
-                node.world().runs().onEntry(node, digests[i - 1], digests[i], cursor);
+                node.world().blocks().onEntry(node, digests[i], cursor);
                 if (EntryType.CONFIGURATION == cursor.type())
                 {
                     final Configuration next = Configuration.decode(
@@ -273,10 +274,6 @@ final class ObservedLog implements RaftLog
             Rule.check(
                 index + run.count() - 1 == log.lastIndex(), "a run is limited to what was appended", node.id(), index);
             collect(index, log.lastIndex());
-            if (terms[(int)index - 1] != term)
-            {
-                node.world().runs().onEndOfLog(FaultKind.LEADER_CHANGE_IN_RUN, digests[(int)index - 1]);
-            }
             for (int i = (int)index; i <= lastIndex; i++)
             {
                 node.ownTime().onStamped(digests[i - 1], i == index ? stepNs : 0, digests[i]);
@@ -357,6 +354,7 @@ final class ObservedLog implements RaftLog
         {
             removed.add(digests[i]);
         }
+        node.world().blocks().onEvent(FaultKind.TRUNCATED_BLOCK, digests[(int)index]);
         truncatingFrom = index;
         node.world().faults().beforeTruncation(node);
         log.truncateFrom(index);
@@ -381,7 +379,13 @@ final class ObservedLog implements RaftLog
     @Override
     public boolean repairFrames(final EntryCursor entries)
     {
-        return log.repairFrames(entries);
+        final long digest = digestAt(entries.index());
+        final boolean isRepaired = log.repairFrames(entries);
+        if (isRepaired)
+        {
+            node.world().blocks().onEvent(FaultKind.REPAIRED_BLOCK, digest);
+        }
+        return isRepaired;
     }
 
     @Override

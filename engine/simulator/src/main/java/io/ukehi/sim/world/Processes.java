@@ -75,6 +75,7 @@ final class Processes
         }
         world.say("node " + node.id() + (isPowerCut ? " loses power" : " ends"));
         world.invariants().beforeEnd(node);
+        world.blocks().onApplied(FaultKind.CRASH_IN_BLOCK, node.isUp() ? node.replica().appliedIndex() : 0);
         node.end(isPowerCut);
         if (isPowerCut)
         {

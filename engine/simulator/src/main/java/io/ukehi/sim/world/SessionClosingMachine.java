@@ -38,7 +38,7 @@ final class SessionClosingMachine extends WrappedMachine
         machine.onCommand(header, buffer, offset, length, reply);
         if (header.sessionId() > 0 && world.users().shutsOut(header.index(), false))
         {
-            world.runs().onApplied(FaultKind.CLOSE_IN_RUN, header.index());
+            world.blocks().onApplied(FaultKind.CLOSE_IN_BLOCK, header.index());
             services.close(header.sessionId());
         }
     }

@@ -37,7 +37,7 @@ final class SimFrontend implements FrontendPort
     {
         this.network = world.clientNetwork();
         this.station = station;
-        fragments = new Fragments(world.runs());
+        fragments = new Fragments(world.blocks());
         final ClientFrontendConfig config = new ClientFrontendConfig(SimAddresses.CLUSTER_ID, GROUP_ID, memberId);
         config.sessionLimit = 32;
         config.sessionTimeoutNs = world.settings().sessionLimits.timeoutNs();
@@ -127,23 +127,24 @@ final class SimFrontend implements FrontendPort
 
     private static final class Fragments implements Station.Reader
     {
-        private final Runs runs;
+        private final BlockEvents blocks;
         private FragmentReceiver receiver;
 
-        Fragments(final Runs runs)
+        Fragments(final BlockEvents blocks)
         {
-            this.runs = runs;
+            this.blocks = blocks;
         }
 
         @Override
         public boolean onFragment(final int image, final Pipe.Fragment fragment)
         {
-            final int commandCount = runs.commandCount();
+            blocks.beforeMessage();
             final boolean isTaken = receiver.onFragment(
                 image, fragment.flags(), fragment.messageLength(), fragment.bytes(), 0, fragment.bytes().capacity());
-            if (runs.commandCount() > commandCount && null != fragment.whole())
+            if (blocks.hasTaken() && null != fragment.whole())
             {
-                runs.onTaken(ClientWire.lastSequenceOf(fragment.whole()));
+                blocks.onTaken(
+                    ClientWire.firstSequenceOf(fragment.whole()), ClientWire.lastSequenceOf(fragment.whole()));
             }
             return isTaken;
         }

@@ -35,6 +35,8 @@ final class SimSettings
     private static final int HOARDED_ENTRIES = 1_000;
     private static final int SHORT_TAIL = 4;
     private static final int MAX_VALUE_LENGTH = 800;
+    /** Several sectors, and half of what the shortest segment holds. */
+    private static final int MAX_BLOCK_LENGTH = 2048;
     private static final int MUCH_LENGTH = 32 * 1024;
     private static final int MUCH_COUNT = 64;
     private static final long NEVER_NS = 1_000_000 * MS;
@@ -461,7 +463,7 @@ final class SimSettings
         return new LogConfig()
             .segmentLength(segmentLength)
             .pageLength(segmentLength < 32 * 1024 ? 1024 : 4096)
-            .maxPayloadLength(SessionCommandEntryDecoder.BLOCK_LENGTH + maxCommandLength)
+            .maxPayloadLength(Math.max(MAX_BLOCK_LENGTH, SessionCommandEntryDecoder.BLOCK_LENGTH + maxCommandLength))
             .allocationSliceLength(allocationSliceLength)
             .durability(durability)
             .corruptionPolicy(corruptionPolicy)

@@ -40,7 +40,7 @@ public final class SimWorld
     private final ClientNetwork clientNetwork;
     private final Users users;
     private final Calls calls = new Calls();
-    private final Runs runs = new Runs(this);
+    private final BlockEvents blocks = new BlockEvents(this);
     private final RequestKeys keys;
     private final SenderNames names = new SenderNames(this);
     private final Readers readers;
@@ -140,7 +140,7 @@ public final class SimWorld
             {
                 lastChecks.checkLiveness();
             }
-            runs.count();
+            blocks.count();
             isUndecided = lastChecks.checkHistory();
             // A user's state machine may have no snapshots, or timers that never come to rest.
             if (!isHalted && dialect.isKeyValue())
@@ -377,9 +377,9 @@ public final class SimWorld
         return settings.hasNames && dialect.isKeyValue();
     }
 
-    Runs runs()
+    BlockEvents blocks()
     {
-        return runs;
+        return blocks;
     }
 
     RequestKeys keys()

@@ -79,7 +79,7 @@ final class CheckMutants
                 "if (tables.isChanging())", "tables.commit(); if (false)"),
             new Mutant("an Error fails alone", 100, "internal/statemachine/AppliedState",
                 "!(thrown instanceof RuntimeException) || ", ""),
-            new Mutant("a failed command is called applied", 100, "internal/statemachine/AppliedState",
+            new Mutant("a failed command is called applied", 100, BlockMutants.APPLIER,
                 "session.keep(Verdict.FAILED", "session.keep(Verdict.APPLIED"),
             new Mutant("an undone exception is not reported", 100, "internal/checks/Failures",
                 "listener.onCallFailed(applier.failedCalls().thrown());", ""),

@@ -46,7 +46,7 @@ final class MutantCatalogue
         MUTANTS.addAll(RebootMutants.all());
         MUTANTS.addAll(ArchiveMutants.all());
         MUTANTS.addAll(ProcedureMutants.all());
-        MUTANTS.addAll(RunMutants.all());
+        MUTANTS.addAll(BlockMutants.all());
         MUTANTS.addAll(OverloadMutants.all());
         MUTANTS.addAll(SizeMutants.all());
         MUTANTS.addAll(SuccessionMutants.all());
@@ -288,7 +288,7 @@ final class MutantCatalogue
         // A leader refuses such a command, so the logs of whole clusters hardly ever have one that would find room.
         MUTANTS.add(new Mutant("a command is applied before one that came before it", 29,
             "internal/statemachine/SessionApplier", "else if (isNext &&", "else if (")
-            .huntedBy(RunMutants.RANDOM_LOGS));
+            .huntedBy(BlockMutants.RANDOM_LOGS));
         add(29, "a session expires by the clock of the replica", "internal/statemachine/Sessions",
             "timeNs += Math.min(MAX_STEP_NS, entryClusterTimeNs - clusterTimeNs);",
             "timeNs += System.nanoTime() & 1023;");

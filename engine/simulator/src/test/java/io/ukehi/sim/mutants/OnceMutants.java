@@ -60,7 +60,7 @@ final class OnceMutants
             new Mutant("a key's loss is left out of a snapshot", 81, "internal/statemachine/KeySnapshot",
                 "keys.lostNs = buffer.getLong(offset + Long.BYTES, LITTLE_ENDIAN);", ""),
             new Mutant("a key's repetition reaches the subscribers of the log", 82, SESSION_APPLIER,
-                "if (CommandLayout.hasCommand(type))", "if (EntryType.NUMBERED_COMMAND == type)"));
+                "if (CommandLayout.hasCommand(cursor.type()))", "if (EntryType.NUMBERED_COMMAND == cursor.type())"));
     }
 
     static List<Mutant> names()
@@ -73,7 +73,7 @@ final class OnceMutants
                 "claim.expectedHolderId() == claim.holderId() || sender.holderId() == claim.holderId() ||"),
             new Mutant("a name's earlier holder does not learn its successor", 83, "internal/client/session/HeldName",
                 "successor = isHeld || isForbidden && wasTaken() ? holder : null;", ""),
-            new Mutant("a name's last number is applied again", 84, SESSION_APPLIER,
+            new Mutant("a name's last number is applied again", 84, BlockMutants.APPLIER,
                 "number <= session.sender.lastNumber", "number < session.sender.lastNumber"),
             new Mutant("a name's number is left out although it does not follow the last", 84,
                 "internal/client/session/SentNumbers",

@@ -84,7 +84,7 @@ final class ArchiveMember extends SteppedMember
     {
         if (isLeader())
         {
-            world.offerLoad(replica);
+            world.offerLoad(this);
         }
     }
 

@@ -139,7 +139,7 @@ final class ArchiveRules implements SimArchive.Witness
             at += EntryFrame.alignedLength(file, at))
         {
             checkCommitted(EntryFrame.index(file, at), EntryFrame.crc(file, at));
-            archived.set((int)EntryFrame.index(file, at));
+            archived.set((int)EntryFrame.index(file, at), (int)EntryFrame.lastIndex(file, at) + 1);
         }
     }
 

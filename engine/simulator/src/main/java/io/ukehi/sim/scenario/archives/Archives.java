@@ -1,7 +1,6 @@
 package io.ukehi.sim.scenario.archives;
 
 import io.ukehi.internal.archive.ArchivePolicy;
-import io.ukehi.internal.replica.Replica;
 import io.ukehi.sim.SimDisk;
 import io.ukehi.sim.environment.SimArchive;
 import io.ukehi.sim.environment.SimClock;
@@ -14,7 +13,6 @@ import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * A small simulation of three members that share an archive, which is absent, full, failing or hanging at times.
@@ -44,7 +42,6 @@ public final class Archives extends SteppedCluster<ArchiveMember>
     /** Of each member's disk. */
     final long capacity;
 
-    private final UnsafeBuffer command = new UnsafeBuffer(new byte[SmallStorage.MAX_PAYLOAD_LENGTH]);
     private boolean isLoaded = true;
 
     public Archives(final long seed)
@@ -166,11 +163,12 @@ public final class Archives extends SteppedCluster<ArchiveMember>
         pass((long)seconds * SECOND_STEPS);
     }
 
-    void offerLoad(final Replica leader)
+    void offerLoad(final ArchiveMember leader)
     {
         if (isLoaded)
         {
-            leader.propose(command, 0, random.between(16, command.capacity()));
+            final int count = random.nextBoolean() ? 1 : random.between(2, 8);
+            leader.proposeBlock(new byte[random.nextInt((SmallStorage.MAX_PAYLOAD_LENGTH - 128) / count)], count);
         }
     }
 

@@ -1,6 +1,5 @@
 package io.ukehi.sim.scenario.disasters;
 
-import io.ukehi.codecs.entry.CommandEntryDecoder;
 import io.ukehi.internal.archive.ArchivePolicy;
 import io.ukehi.internal.cli.offline.LogCopy;
 import io.ukehi.internal.consensus.RaftConfig;
@@ -27,7 +26,7 @@ final class DisasterMember extends SteppedMember
     StateMachine machine;
 
     private final Disasters world;
-    private final UnsafeBuffer command = new UnsafeBuffer(new byte[CommandEntryDecoder.BLOCK_LENGTH + Integer.BYTES]);
+    private final UnsafeBuffer command = new UnsafeBuffer(new byte[Integer.BYTES]);
 
     DisasterMember(final Disasters world, final int id)
     {
@@ -110,8 +109,8 @@ final class DisasterMember extends SteppedMember
     {
         if (world.isLoaded && isLeader() && 0 == random.nextInt(3))
         {
-            command.putInt(CommandEntryDecoder.BLOCK_LENGTH, world.steps);
-            replica.propose(command, 0, command.capacity());
+            command.putInt(0, world.steps);
+            proposeBlock(command.byteArray(), random.between(1, 3));
         }
     }
 

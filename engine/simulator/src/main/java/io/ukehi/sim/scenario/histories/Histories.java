@@ -1,6 +1,5 @@
 package io.ukehi.sim.scenario.histories;
 
-import io.ukehi.codecs.entry.CommandEntryDecoder;
 import io.ukehi.internal.archive.ArchivePolicy;
 import io.ukehi.internal.archive.Range;
 import io.ukehi.internal.cli.offline.GroupRestore;
@@ -43,7 +42,7 @@ public final class Histories extends SteppedCluster<Histories.Member>
 
     private final int size = random.nextBoolean() ? 1 : 3;
     private final ArchivePolicy policy = new ArchivePolicy(RETENTION_NS, 0, 1L << 30, SmallStorage.SEGMENT);
-    private final UnsafeBuffer command = new UnsafeBuffer(new byte[CommandEntryDecoder.BLOCK_LENGTH + Integer.BYTES]);
+    private final UnsafeBuffer command = new UnsafeBuffer(new byte[Integer.BYTES]);
     /** How far the members' clocks are ahead of the operator's. */
     private long errorNs;
     private long newestTerm;
@@ -266,8 +265,8 @@ public final class Histories extends SteppedCluster<Histories.Member>
         {
             if (isLoaded && isLeader() && 0 == random.nextInt(4))
             {
-                command.putInt(CommandEntryDecoder.BLOCK_LENGTH, steps);
-                replica.propose(command, 0, command.capacity());
+                command.putInt(0, steps);
+                proposeBlock(command.byteArray(), random.between(1, 3));
             }
         }
 

@@ -57,6 +57,9 @@ final class HistoryRules implements SimArchive.Witness
     /** The periods in which wrong clocks allow a refusal, each as its beginning and its end. */
     private final List<long[]> doubtful = new ArrayList<>();
     private long production;
+    /** The last entry that it has taken over from its parent, and when. */
+    private long restoredIndex;
+    private int restoredStep;
     /** When the clocks first went back during an outage, which leaves open whether they were wrong before or after. */
     private long wentBackNs = Long.MAX_VALUE;
 
@@ -68,6 +71,8 @@ final class HistoryRules implements SimArchive.Witness
     void onCluster(final long identity, final long parent, final long index)
     {
         production = identity;
+        restoredIndex = index;
+        restoredStep = world.steps;
         lines.put(identity, 0 == parent ? new TreeMap<>() : new TreeMap<>(lines.get(parent).headMap(index, true)));
     }
 
@@ -90,6 +95,8 @@ final class HistoryRules implements SimArchive.Witness
                 ticket);
             world.check(ticket.equals(lines.get(production).computeIfAbsent(ticket.index(), index -> ticket)),
                 "a restored member repeats the past", ticket);
+            world.check(ticket.index() <= restoredIndex || ticket.step() >= restoredStep,
+                "a restore ends with its target, also inside a block", ticket);
         }
     }
 
@@ -231,13 +238,13 @@ final class HistoryRules implements SimArchive.Witness
         return line.values().stream().filter(ticket -> timeOf(ticket) <= timeNs).collect(Collectors.toSet());
     }
 
-    /** A moment of any history for a restore: a time, or the index of a command if the clocks were wrong then. */
+    /** A moment of any history for a restore: a time, or the index of a command, which may lie inside a block. */
     Range anyMoment() throws IOException
     {
         final long identity = anyOf(lines.keySet());
         final List<Timeline> line = timelines(List.of(identity));
         final Range range = askFor(anyTime(lines.get(identity)), line, List.of(identity));
         final Moment index = Moment.of(anyOf(lines.get(identity).keySet()));
-        return null != range ? range : Range.find(line, index, index);
+        return null != range && world.random.nextBoolean() ? range : Range.find(line, index, index);
     }
 }
