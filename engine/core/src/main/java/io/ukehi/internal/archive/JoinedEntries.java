@@ -2,7 +2,6 @@ package io.ukehi.internal.archive;
 
 import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.log.LogCursor;
-import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.log.StorageException;
 
 /** The entries of one history up to the first state of the next, and then those of the next. */
@@ -39,19 +38,19 @@ final class JoinedEntries implements Entries
         Invariant.check(earlier.next(run), "a recording has its entries", left);
         if (run.count() >= left)
         {
-            int last = run.offset();
-            for (int i = 1; i < left; i++)
+            for (int i = 0; i < left; i++)
             {
-                last += EntryFrame.alignedLength(run.buffer(), last);
+                run.next();
             }
-            isOtherLog = EntryFrame.clusterTimeNs(run.buffer(), last) != junction.timeNs();
+            isOtherLog = run.clusterTimeNs() != junction.timeNs();
             // A reader that ends at the junction must not get the other log's entry for the junction's state.
             if (isOtherLog && 1 == left)
             {
                 return next(run);
             }
-            final int end = isOtherLog ? last : last + EntryFrame.alignedLength(run.buffer(), last);
-            run.wrap(run.buffer(), run.offset(), end - run.offset(), (int)left - (isOtherLog ? 1 : 0));
+            // If a restore has ended within a block, the run ends within that frame.
+            run.wrap(run.buffer(), run.offset(), run.frameOffset() + run.frameLength() - run.offset(),
+                (int)left - (isOtherLog ? 1 : 0));
         }
         left -= run.count();
         return true;

@@ -40,7 +40,7 @@ final class LogFiles
         this.storage = storage;
     }
 
-    /** Moves a tail over the intact frames that follow it, up to an index. Returns the offset after them. */
+    /** Moves a tail over the intact frames that follow it, up to that of an index. Returns the offset after them. */
     static int follow(
         final Crc32c crc,
         final DirectBuffer buffer,
@@ -60,7 +60,10 @@ final class LogFiles
         return end;
     }
 
-    /** Makes an entry the {@link #tail}. Returns false if the segments begin later, or have an older format. */
+    /**
+     * Moves the {@link #tail} to the end of an entry's frame. Returns false if the segments begin later, or have an
+     * older format.
+     */
     boolean seek(final long index)
     {
         if (!findSegment(index))
@@ -72,7 +75,7 @@ final class LogFiles
         {
             length = readUnlessPurged(index);
         }
-        return tail.index() == index;
+        return tail.index() >= index;
     }
 
     /** Moves to the beginning of the newest segment that begins at most one entry after an index. */
@@ -97,7 +100,8 @@ final class LogFiles
     }
 
     /**
-     * Reads one entry or more after the {@link #tail}, up to an index.
+     * Reads one frame or more after the {@link #tail}, up to that of an index. Members store and keep only whole
+     * frames, so no leader replaces the rest of a frame whose first entry is committed.
      *
      * @return their length in the {@link #window}.
      * @throws StorageException if the next entry is damaged, or no longer there.

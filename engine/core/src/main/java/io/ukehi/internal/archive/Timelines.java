@@ -208,7 +208,7 @@ public final class Timelines implements AutoCloseable
             }
             final long before = files.tail.index();
             final int length = files.read(toIndex);
-            run.wrap(files.window, 0, length, (int)(files.tail.index() - before));
+            run.wrap(files.window, 0, length, (int)(Math.min(files.tail.index(), toIndex) - before));
 
             return true;
         };

@@ -8,6 +8,8 @@ import io.ukehi.internal.log.FoundSegments;
 import io.ukehi.internal.log.HardStateFile;
 import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.log.SegmentsFile;
+import io.ukehi.internal.protocol.Block;
+import io.ukehi.internal.raft.PayloadRun;
 import io.ukehi.internal.segment.DurableMark;
 import io.ukehi.internal.segment.LogTail;
 import io.ukehi.internal.segment.SegmentFiles;
@@ -26,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Reads the log in a data directory, entry by entry, in native and older formats. It changes nothing and needs no lock.
@@ -51,6 +54,7 @@ public final class WalReader implements AutoCloseable
     private final FoundSegments files;
     private final List<SegmentScan> scans;
     private SegmentScan scan;
+    private final PayloadRun block = new PayloadRun(Block.MAX_COUNT);
     private WalEntry entry;
     private int position;
     private long firstIndex;
@@ -116,6 +120,29 @@ public final class WalReader implements AutoCloseable
     /** Moves to the next entry. Returns false after the last one, or if damage ends the log. */
     public boolean next()
     {
+        if (0 != block.count() && block.next(1))
+        {
+            entry = alone(entry, 1);
+            return true;
+        }
+        return nextFrame();
+    }
+
+    /** The first command of the {@link #block}, with the payload that it would have in a frame of its own. */
+    private WalEntry alone(final WalEntry before, final int distance)
+    {
+        final UnsafeBuffer payload = new UnsafeBuffer(new byte[block.payloadLength(1)]);
+        block.limit(1);
+        block.writeTo(payload, 0);
+        block.next(0);
+        return new WalEntry(before.index() + distance, before.term(), before.token() + distance,
+            before.clusterTimeNs(), before.type(), payload);
+    }
+
+    /** As {@link #next}, but passes over the other entries of the present frame. */
+    public boolean nextFrame()
+    {
+        block.clear();
         while (!isDone)
         {
             if (null == scan && !beginSegment())
@@ -126,7 +153,7 @@ public final class WalReader implements AutoCloseable
             if (null == scan.ending() && scan.next(tail))
             {
                 entry = scan.entryAt(at);
-                onEntry();
+                onFrame();
                 return true;
             }
             endSegment();
@@ -176,14 +203,17 @@ public final class WalReader implements AutoCloseable
         }
     }
 
-    private void onEntry()
+    private void onFrame()
     {
         if (0 == count)
         {
             segmentFirstTerm = entry.term();
         }
-        count++;
+        final int more = (int)(tail.index() - entry.index());
+        count += 1 + more;
         largest = Math.max(largest, entry.payload().capacity());
+        block.ofFrame(entry.type(), more, entry.payload(), 0, entry.payload().capacity());
+        entry = 0 == more ? entry : alone(entry, 0);
     }
 
     private void endSegment()
@@ -251,6 +281,12 @@ public final class WalReader implements AutoCloseable
         return entry;
     }
 
+    /** The current entry, and those after it in its frame. A caller that changes it goes on with {@link #nextFrame}. */
+    public PayloadRun block()
+    {
+        return block;
+    }
+
     /** As {@link FoundSegments#before}. Reads the remaining entries first. */
     public List<String> segmentsBeforeLog(final long snapshotIndex)
     {
@@ -261,7 +297,7 @@ public final class WalReader implements AutoCloseable
     /** The report on the whole log. Reads the remaining entries first. */
     public WalReport report()
     {
-        while (next())
+        while (nextFrame())
         {
             // Counted along the way.
         }
@@ -301,7 +337,7 @@ public final class WalReader implements AutoCloseable
         return 0;
     }
 
-    /** The last entry, which the next one must follow. */
+    /** The last entry of the present frame, which the next one must follow. */
     public LogTail tail()
     {
         return tail;

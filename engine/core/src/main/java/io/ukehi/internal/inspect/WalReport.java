@@ -13,7 +13,7 @@ import java.util.List;
  * @param firstIndex  the index of the first entry; {@code lastIndex + 1} if there is none.
  * @param lastIndex   the index of the last entry without a gap before it.
  * @param lastTerm    the term of that entry.
- * @param largest     the length of the largest payload, in bytes.
+ * @param largest     the length of the largest payload of a frame, in bytes.
  * @param faults      all damage, in the order in which it was found.
  * @param hasHole     whether damage ended the log early; otherwise all durable entries exist.
  * @param mark        the newest durable mark; null if there is none.

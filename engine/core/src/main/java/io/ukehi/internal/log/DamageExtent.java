@@ -2,7 +2,9 @@ package io.ukehi.internal.log;
 
 import io.ukehi.internal.checksum.Crc32c;
 import io.ukehi.internal.legacy.OlderSegmentScan;
+import io.ukehi.internal.protocol.Block;
 import io.ukehi.internal.segment.EntryFrame;
+import io.ukehi.internal.segment.LogTail;
 import io.ukehi.internal.segment.NativeSegmentScan;
 import io.ukehi.internal.segment.SegmentHeader;
 import io.ukehi.internal.segment.SegmentMarks;
@@ -14,9 +16,9 @@ import org.agrona.DirectBuffer;
 /**
  * Finds the highest index that a damaged log may have acknowledged. The result is never too low, and usually exact.
  * <p>
- * It looks for intact frames after the damage, at every place where one may begin. Where no frame is intact, every
- * {@link EntryFrame#HEADER_LENGTH} bytes may have been an entry. It also uses durable marks and the headers of later
- * segments. If a segment holds zeros where a mark vouches for frames, or has lost its trailer, no bound is known.
+ * It looks for intact frames after the damage, at every place where one may begin. Where no frame is intact, the
+ * bytes may have been blocks of empty commands. It also uses durable marks and the headers of later segments. If a
+ * segment holds zeros where a mark vouches for frames, or has lost its trailer, no bound is known.
  * <p>
  * A reused segment ({@link SpareSegments}) may hold frames of its earlier use. Their indexes are below its first one,
  * so they do not count.
@@ -24,11 +26,16 @@ import org.agrona.DirectBuffer;
 final class DamageExtent
 {
     private final Crc32c crc = new Crc32c();
+    private final LogTail link = new LogTail();
+    /** The entries at the present place begin after this one, or earlier. */
     private long highest;
+    /** No entry before the present segment has a higher index. */
+    private long bound;
 
     private DamageExtent(final long lastGoodIndex)
     {
         highest = lastGoodIndex;
+        bound = lastGoodIndex;
     }
 
     /**
@@ -48,6 +55,7 @@ final class DamageExtent
                 return DoubtFile.UNBOUNDED;
             }
             extent.addSegment(scan);
+            extent.bound = Math.max(extent.bound, extent.highest);
             scan.file().release();
         }
         final boolean isMarked = null != files.markFile();
@@ -56,8 +64,8 @@ final class DamageExtent
             return DoubtFile.UNBOUNDED;
         }
         return isMarked ?
-            Math.max(extent.highest, Math.max(files.mark().durableIndex(), files.mark().commitIndex())) :
-            extent.highest;
+            Math.max(extent.bound, Math.max(files.mark().durableIndex(), files.mark().commitIndex())) :
+            extent.bound;
     }
 
     private void addSegment(final SegmentScan scan)
@@ -70,7 +78,8 @@ final class DamageExtent
         else if (scan instanceof final NativeSegmentScan segment && buffer.capacity() > SegmentHeader.LENGTH)
         {
             final long firstIndex = null == SegmentHeader.fault(crc, buffer) ? SegmentHeader.firstIndex(buffer) : 0;
-            highest = Math.max(highest, firstIndex - 1);
+            // A valid header replaces the estimate for the segment before, which would hide the frames of this one.
+            highest = 0 == firstIndex || scan.end() > SegmentHeader.LENGTH ? highest : firstIndex - 1;
             addFrames(buffer, segment.marks(), Math.max(SegmentHeader.LENGTH, scan.end()), firstIndex);
         }
     }
@@ -85,7 +94,7 @@ final class DamageExtent
         {
             if (isFrame(buffer, at, counted))
             {
-                highest = EntryFrame.index(buffer, at);
+                highest = EntryFrame.lastIndex(buffer, at);
                 at += EntryFrame.alignedLength(buffer, at);
                 counted = at;
                 end = buffer.capacity();
@@ -103,14 +112,22 @@ final class DamageExtent
             }
         }
         end = marks.usedEnd(buffer, counted, end);
-        highest += (end - counted + EntryFrame.HEADER_LENGTH - 1) / EntryFrame.HEADER_LENGTH;
+        // The last of these bytes may begin a block of empty commands, whose table has only zeros.
+        highest += end == counted ? 0 : EntryFrame.maxCountIn(end - counted) + Block.MAX_COUNT;
     }
 
-    /** If so many entries cannot fit before this place, the bytes are part of a command that looks like a frame. */
+    /** A command may look like a frame. A real one has a possible index, and fits the frame before it or after it. */
     private boolean isFrame(final DirectBuffer buffer, final int at, final int counted)
     {
         final long index = EntryFrame.index(buffer, at);
-        return index > highest && index <= highest + 1 + (at - counted) / EntryFrame.HEADER_LENGTH &&
-            EntryFrame.isIntact(crc, buffer, at, buffer.capacity() - at);
+        if (index <= highest || index > highest + 1 + EntryFrame.maxCountIn(at - counted) ||
+            !EntryFrame.isIntact(crc, buffer, at, buffer.capacity() - at))
+        {
+            return false;
+        }
+        link.set(buffer, at);
+        final int next = at + EntryFrame.alignedLength(buffer, at);
+        return at == counted || EntryFrame.previousCrc(buffer, at) == EntryFrame.crc(buffer, counted) ||
+            next <= buffer.capacity() - EntryFrame.HEADER_LENGTH && link.isFollowedBy(buffer, next);
     }
 }

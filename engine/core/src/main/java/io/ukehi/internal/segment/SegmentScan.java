@@ -38,12 +38,12 @@ public abstract class SegmentScan
     public abstract boolean begin(LogTail tail, long sequenceBefore);
 
     /**
-     * Moves to the next entry, and moves the tail, too. Returns false at the end; {@link #ending()} then says what was
+     * Moves to the next frame, and moves the tail, too. Returns false at the end; {@link #ending()} then says what was
      * found.
      */
     public abstract boolean next(LogTail tail);
 
-    /** The entry that {@link #next} has just found at an offset. Allocates. */
+    /** The first entry of the frame that {@link #next} has just found at an offset, with all its payload. Allocates. */
     public abstract WalEntry entryAt(int at);
 
     protected final boolean endsWith(final RecoveryCase row)

@@ -14,6 +14,7 @@ import io.ukehi.internal.log.HardStateFile;
 import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.log.LogCursor;
 import io.ukehi.internal.log.LogHarness;
+import io.ukehi.internal.log.LogHistory;
 import io.ukehi.internal.log.OlderFixtures;
 import io.ukehi.internal.log.SegmentedLog;
 import io.ukehi.internal.segment.EntryFrame;
@@ -61,6 +62,10 @@ class WalReaderTest
         }
         while (harness.history.lastIndex() < 200 || harness.firstOfSegment(2) > harness.history.lastIndex())
         {
+            if (0 == harness.history.lastIndex() % 11)
+            {
+                harness.appendBlock(4, 130);
+            }
             harness.appendOne((int)(harness.history.lastIndex() * 37 % 90));
             if (0 == harness.history.lastIndex() % 5)
             {
@@ -138,11 +143,9 @@ class WalReaderTest
         assertEquals(expected.token(), found.token());
         assertEquals(expected.clusterTimeNs(), found.clusterTimeNs());
         assertEquals(expected.type(), found.type());
-        final byte[] bytes = new byte[expected.bodyLength()];
-        expected.buffer().getBytes(expected.bodyOffset(), bytes);
         final byte[] read = new byte[found.payload().capacity()];
         found.payload().getBytes(0, read);
-        assertArrayEquals(bytes, read);
+        assertArrayEquals(LogHistory.payloadOf(expected), read);
     }
 
     @Tag("long")

@@ -79,6 +79,14 @@ final class CrashableLog
         return index > 0;
     }
 
+    /** Appends a block if there is room; whether there was. */
+    boolean appendBlock(final int count, final int payloadLength)
+    {
+        final long index = most.appendBlock(harness.log, count, payloadLength);
+        checkPower();
+        return index > 0;
+    }
+
     /** Appends, with the flusher's help where a segment is full. */
     void appendSurely(final int payloadLength)
     {

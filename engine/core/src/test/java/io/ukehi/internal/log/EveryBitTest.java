@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Every single bit of everything that a node keeps on disk, turned over one at a time: a log of three segments with at
- * least 200 entries, closed cleanly, with term, vote, identity and a doubt that was cleared. The tool sees each; a node
+ * least 200 frames, closed cleanly, with term, vote, identity and a doubt that was cleared. The tool sees each; a node
  * that starts holds all or acts by its policy; and there is never a log with a hole, nor an entry that was not
  * appended.
  */
@@ -59,9 +59,12 @@ class EveryBitTest
             doubt.raise(7, 2, DoubtFile.Reason.DAMAGE);
             doubt.clear();
         }
-        while (history.lastIndex() < 330)
+        for (int frame = 0; frame < 230; frame++)
         {
-            while (history.append(log, (int)(history.lastIndex() * 7 % 40)) < 0)
+            // The log ends with a block of empty commands, which has the most entries for its bytes.
+            while ((229 == frame || 1 == frame % 30 ? history.appendBlock(log, 80, MAX_PAYLOAD_LENGTH) :
+                0 == frame % 5 ? history.appendBlock(log, 2 + frame % 3, 170) :
+                history.append(log, frame * 7 % 40)) < 0)
             {
                 log.flusher().doWork();
             }

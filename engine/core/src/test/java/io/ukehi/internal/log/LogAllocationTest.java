@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
+import io.ukehi.internal.protocol.Block;
+import io.ukehi.internal.raft.EntryType;
+import io.ukehi.internal.raft.PayloadRun;
 import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.internal.storage.Storage;
@@ -34,6 +37,7 @@ class LogAllocationTest
     private final UnsafeBuffer payload = new UnsafeBuffer(new byte[4096]);
     private final LogCursor cursor = new LogCursor();
     private final LogCursor received = new LogCursor();
+    private final PayloadRun block = new PayloadRun(Block.MAX_COUNT);
     private long nowNs;
     private SegmentedLog log;
     private SegmentedLog other;
@@ -95,7 +99,19 @@ class LogAllocationTest
         for (int i = 0; i < BATCH; i++)
         {
             nowNs++;
-            log.append(1, 1, nowNs, nowNs, payload, 0, length);
+            if (0 == i % 2)
+            {
+                log.append(1, 1, log.lastIndex(), nowNs, payload, 0, length);
+            }
+            else
+            {
+                block.begin(payload, 1, nowNs);
+                for (int at = 0; at < length - 16 && at < 640; at += 32)
+                {
+                    block.add(at, 29);
+                }
+                log.append(EntryType.COMMAND, 1, log.lastIndex(), nowNs, block);
+            }
         }
         log.onCommit(first);
         log.flush();
@@ -105,6 +121,7 @@ class LogAllocationTest
         {
             bytes += cursor.bodyLength() + (int)log.termAt(cursor.index());
         }
+        bytes += log.read(first + 2, log.lastIndex() - 1, Integer.MAX_VALUE, received);
         other.verify(received, cursor.buffer(), cursor.offset(), cursor.length());
         received.next();
         other.appendFrames(received);

@@ -102,6 +102,30 @@ public final class LogHarness implements AutoCloseable
         assertTrue(index > 0, "no room: " + index);
     }
 
+    /** Appends a block that fits into a payload of a length. */
+    public void appendBlock(final int count, final int payloadLength)
+    {
+        if (Refusal.BACK_PRESSURED.is(history.appendBlock(log, count, payloadLength)))
+        {
+            pump();
+            assertTrue(history.appendBlock(log, count, payloadLength) > 0, "no room");
+        }
+    }
+
+    /** Appends so many frames. Two of three are blocks, of which some have only empty commands. */
+    public void appendMixed(final int frameCount)
+    {
+        for (int i = 0; i < frameCount; i++)
+        {
+            switch (i % 6)
+            {
+                case 0, 3 -> append(1);
+                case 1 -> appendBlock(150, 330);
+                default -> appendBlock(2 + i % 7, 130);
+            }
+        }
+    }
+
     /** Makes durable what was appended. */
     public void sync()
     {

@@ -7,8 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ukehi.internal.checksum.Crc32c;
 import io.ukehi.internal.inspect.WalReader;
 import io.ukehi.internal.os.DirectBuffers;
+import io.ukehi.internal.protocol.Block;
+import io.ukehi.internal.raft.Blocks;
+import io.ukehi.internal.raft.EntryCursor;
+import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.internal.segment.WalEntry;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -29,7 +35,8 @@ public final class LogHistory
     /** What lies before it may be given up. */
     private long neededFrom = 1;
 
-    private record Entry(int type, long term, long token, long timeNs, byte[] payload)
+    /** @param payload as in a frame of its own. */
+    private record Entry(int type, long term, long token, long timeNs, byte[] payload, int ordinal)
     {
     }
 
@@ -54,7 +61,7 @@ public final class LogHistory
         {
             final WalEntry entry = reader.entry();
             final byte[] payload = DirectBuffers.copyOf(entry.payload(), 0, entry.payload().capacity());
-            entries.add(new Entry(entry.type(), entry.term(), entry.token(), entry.clusterTimeNs(), payload));
+            entries.add(new Entry(entry.type(), entry.term(), entry.token(), entry.clusterTimeNs(), payload, 0));
             lastTerm = entry.term();
         }
         return new LogHistory(entries, entries.size(), lastTerm + 1);
@@ -77,7 +84,7 @@ public final class LogHistory
     void resetTo(final long index, final long newTerm, final long token, final long timeNs)
     {
         entries.clear();
-        final Entry last = new Entry(0, newTerm, token, timeNs, new byte[0]);
+        final Entry last = new Entry(0, newTerm, token, timeNs, new byte[0], 0);
         for (long i = 1; i <= index; i++)
         {
             entries.add(last);
@@ -121,6 +128,39 @@ public final class LogHistory
         return index;
     }
 
+    /** As {@link #append}, for a block of so many commands, of which some are empty. It fits into a payload. */
+    long appendBlock(final SegmentedLog log, final int count, final int payloadLength)
+    {
+        final int type = 0 == stamp % 2 ? EntryType.COMMAND : EntryType.SESSION_COMMAND;
+        final int room = (payloadLength - EntryType.headLength(type) - Block.tableLength(count - 1)) / count & -8;
+        final long first = stamp + 1;
+        final List<Entry> block = new ArrayList<>();
+        final List<byte[]> bodies = new ArrayList<>();
+        for (int i = 0; i < count; i++)
+        {
+            bodies.add(nextEntry(0 == stamp % 5 ? 0 : Math.max(0, room - (int)(stamp % 8))).payload);
+            final ByteBuffer alone = ByteBuffer.allocate(24 + room).order(ByteOrder.LITTLE_ENDIAN);
+            alone.putLong(7).putLong(stamp).putLong(first).position(EntryType.headLength(type)).put(bodies.getLast());
+            block.add(new Entry(
+                type, term, (term << 32) + stamp, 1_000 * first, Arrays.copyOf(alone.array(), alone.position()), i));
+        }
+        final long index =
+            log.append(type, term, (term << 32) + first, 1_000 * first, Blocks.of(type, 7, first, first, bodies));
+        if (index > 0)
+        {
+            assertEquals(entries.size() + 1, index);
+            entries.addAll(block);
+            assertEquals(entries.size(), log.lastIndex());
+        }
+        return index;
+    }
+
+    /** The first entry of an entry's frame. */
+    long firstOfFrame(final long index)
+    {
+        return index - entries.get((int)index - 1).ordinal;
+    }
+
     private Entry nextEntry(final int payloadLength)
     {
         stamp++;
@@ -136,7 +176,7 @@ public final class LogHistory
             {
             }
         }
-        return new Entry((int)(stamp & 0xFF), term, (term << 32) + stamp, 1_000 * stamp, payload);
+        return new Entry((int)(stamp & 0xFF), term, (term << 32) + stamp, 1_000 * stamp, payload, 0);
     }
 
     /** A payload that is an intact frame itself, with the index that comes next: recovery must not take it for one. */
@@ -168,7 +208,10 @@ public final class LogHistory
         long index = log.firstIndex();
         while (index <= log.lastIndex())
         {
-            assertTrue(log.read(index, log.lastIndex(), 3_000, cursor) > 0);
+            // Most of these reads begin and end within a frame, if the log has blocks.
+            final long toIndex = 0 == index % 3 ? log.lastIndex() : index + index % 29;
+            assertTrue(log.read(index, toIndex, 3_000, cursor) > 0);
+            assertTrue(cursor.count() > 0 && cursor.count() <= toIndex + 1 - index);
             while (cursor.next())
             {
                 checkEntry(cursor, index);
@@ -199,8 +242,22 @@ public final class LogHistory
         assertEquals(entry.token, cursor.token(), () -> "token of " + index);
         assertEquals(entry.timeNs, cursor.clusterTimeNs());
         assertEquals(entry.type, cursor.type());
-        final byte[] payload = DirectBuffers.copyOf(cursor.buffer(), cursor.bodyOffset(), cursor.bodyLength());
+        final byte[] payload = payloadOf(cursor);
         assertArrayEquals(entry.payload, payload, () -> "payload of " + index);
+    }
+
+    /** The payload that a cursor's entry would have in a frame of its own. */
+    public static byte[] payloadOf(final EntryCursor cursor)
+    {
+        final int headLength = EntryType.headLength(cursor.type());
+        final int head = cursor.frameOffset() + EntryFrame.HEADER_LENGTH;
+        final byte[] payload = DirectBuffers.copyOf(cursor.buffer(), head, headLength + cursor.bodyLength());
+        if (cursor.ordinal() + cursor.restOfFrame() > 0)
+        {
+            ByteBuffer.wrap(payload).order(ByteOrder.LITTLE_ENDIAN).putLong(Long.BYTES, cursor.sequence());
+            cursor.buffer().getBytes(cursor.bodyOffset(), payload, headLength, cursor.bodyLength());
+        }
+        return payload;
     }
 
     /** Checks that a log holds exactly this list. */

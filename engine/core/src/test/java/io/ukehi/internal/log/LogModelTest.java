@@ -110,7 +110,8 @@ class LogModelTest
             for (int i = 0; i < entries; i++)
             {
                 final int bound = 0 == random.nextInt(10) ? LogHarness.MAX_PAYLOAD_LENGTH + 1 : 300;
-                if (!log.append(random.nextInt(bound)))
+                final int count = random.nextInt(2, 0 == random.nextInt(10) ? bound / 3 : 8);
+                if (!(random.nextBoolean() ? log.append(random.nextInt(bound)) : log.appendBlock(count, bound - 1)))
                 {
                     log.flush();
                     log.flusherStep();
@@ -126,10 +127,10 @@ class LogModelTest
         private void truncate()
         {
             final long last = log.most.lastIndex();
-            if (last > log.committed)
+            final long index = last - random.nextLong(random.nextBoolean() ? 5 : 400);
+            if (index > 0 && log.most.firstOfFrame(index) > log.committed)
             {
-                final long reach = Math.min(last - log.committed, random.nextBoolean() ? 5 : 100);
-                log.truncateFrom(last - random.nextLong(reach));
+                log.truncateFrom(log.most.firstOfFrame(index));
             }
         }
 

@@ -1,12 +1,15 @@
 package io.ukehi.internal.log;
 
 import io.ukehi.internal.os.DirectBuffers;
+import io.ukehi.internal.raft.Blocks;
+import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.log.Durability;
 import io.ukehi.log.StorageException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.SplittableRandom;
-import org.agrona.concurrent.UnsafeBuffer;
+import java.util.stream.LongStream;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -47,10 +50,11 @@ final class PowerCutWorker
         long index = 1;
         while (index <= log.lastIndex())
         {
-            assertTrue(log.read(index, Long.MAX_VALUE, 64 * 1024, cursor) > 0);
+            assertTrue(log.read(index, index + index % 200, 64 * 1024, cursor) > 0);
             while (cursor.next())
             {
                 assertEquals(index, cursor.index());
+                assertEquals(index, cursor.sequence());
                 assertArrayEquals(payload(index),
                     DirectBuffers.copyOf(cursor.buffer(), cursor.bodyOffset(), cursor.bodyLength()));
                 index++;
@@ -96,8 +100,9 @@ final class PowerCutWorker
             for (int i = random.nextInt(12); i >= 0; i--)
             {
                 final long index = log.lastIndex() + 1;
-                final byte[] payload = payload(index);
-                log.append(2, term, 0, index, new UnsafeBuffer(payload), 0, payload.length);
+                final List<byte[]> bodies = LongStream.range(index, index + Math.max(1, random.nextInt(-3, 7)))
+                    .mapToObj(PowerCutWorker::payload).toList();
+                log.append(EntryType.COMMAND, term, index, index, Blocks.of(EntryType.COMMAND, 1, index, 0, bodies));
             }
             log.flush();
             log.flusher().doWork();

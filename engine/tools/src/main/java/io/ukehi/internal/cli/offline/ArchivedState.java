@@ -22,7 +22,7 @@ import java.util.List;
  * @param failures     of these entries, which the log has recorded only after the moment.
  * @param damage       describes the nearer snapshots that cannot be used.
  * @param newestTerm   of any cluster that the archive knows for this group.
- * @param longestEntry bytes of the longest payload.
+ * @param longestEntry bytes of the longest payload that an entry has, or would have alone.
  */
 record ArchivedState(
     Range range,
@@ -62,7 +62,7 @@ record ArchivedState(
                 identity[0] =
                     Configuration.decode(entry.buffer(), entry.bodyOffset(), entry.bodyLength()).identity();
             }
-            longest[0] = Math.max(longest[0], entry.bodyLength());
+            longest[0] = Math.max(longest[0], EntryType.headLength(entry.type()) + entry.bodyLength());
             return true;
         });
         return new ArchivedState(range, start, snapshot, last, identity[0], lateFailures(start, last.index()), damage,

@@ -8,12 +8,16 @@ import io.ukehi.internal.legacy.LogRules;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.ParentFile;
 import io.ukehi.internal.log.SegmentedLog;
+import io.ukehi.internal.protocol.Block;
 import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.Failure;
+import io.ukehi.internal.raft.PayloadRun;
 import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.replica.MemberDirectory;
 import io.ukehi.internal.replica.SnapshotStart;
+import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.internal.segment.LogTail;
 import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.internal.snapshot.SnapshotManifest;
@@ -151,23 +155,27 @@ public final class GroupRestore
         }
         else
         {
+            final PayloadRun block = new PayloadRun(Block.MAX_COUNT);
             start.forEach(index(), entry ->
             {
-                final UnsafeBuffer payload =
-                    new UnsafeBuffer(entry.buffer(), entry.bodyOffset(), entry.bodyLength());
                 if (EntryType.CONFIGURATION == entry.type())
                 {
-                    newest[0] = members.succeeding(Configuration.decode(payload, 0, payload.capacity()));
-                    payload.wrap(newest[0].toBytes());
+                    newest[0] = members.succeeding(
+                        Configuration.decode(entry.buffer(), entry.bodyOffset(), entry.bodyLength()));
+                    append(log, entry.type(), entry.term(), entry.token(), entry.clusterTimeNs(),
+                        payloadOf(newest[0].toBytes()));
                 }
-                append(log, entry.type(), entry.term(), entry.token(), entry.clusterTimeNs(), payload);
+                else if (0 == entry.restOfFrame() || entry.index() == Math.min(index(), lastOfRun(entry)))
+                {
+                    appendFrameUpTo(entry, block, log);
+                }
                 return true;
             });
             for (final Failure failure : archived.failures())
             {
                 final UnsafeBuffer payload = new UnsafeBuffer(new byte[Failure.MAX_LENGTH]);
                 append(log, EntryType.FAILURE, last.term(), last.token(), last.clusterTimeNs(),
-                    new UnsafeBuffer(payload, 0, failure.encode(payload, 0)));
+                    new PayloadRun(1).of(payload, 0, failure.encode(payload, 0)));
             }
             log.onCommit(log.lastIndex());
         }
@@ -175,8 +183,30 @@ public final class GroupRestore
         if (0 != parent().identity() && !newest[0].logRules().hasTimedTerms())
         {
             append(log, EntryType.CONFIGURATION, last.term(), last.token(), last.clusterTimeNs(),
-                new UnsafeBuffer(newest[0].withProtocol(LogRules.WITH_TIMED_TERMS).toBytes()));
+                payloadOf(newest[0].withProtocol(LogRules.WITH_TIMED_TERMS).toBytes()));
         }
+    }
+
+    /** The run ends within a frame if an earlier restore on this line has ended there. */
+    private static long lastOfRun(final EntryCursor entry)
+    {
+        return EntryFrame.index(entry.buffer(), entry.offset()) + entry.skippedCount() + entry.count() - 1;
+    }
+
+    /** Appends the frame of an entry, without the commands after that entry. */
+    private static void appendFrameUpTo(final EntryCursor entry, final PayloadRun block, final SegmentedLog log)
+    {
+        block.ofFrame(entry.type(), entry.ordinal() + entry.restOfFrame(), entry.buffer(),
+            entry.frameOffset() + EntryFrame.HEADER_LENGTH,
+            EntryFrame.length(entry.buffer(), entry.frameOffset()) - EntryFrame.HEADER_LENGTH);
+        block.limit(entry.ordinal() + 1);
+        append(log, entry.type(), entry.term(), entry.token() - entry.ordinal(), entry.clusterTimeNs(), block);
+        Invariant.check(log.lastIndex() == entry.index(), "a frame at its indexes", log.lastIndex(), entry.index());
+    }
+
+    private static PayloadRun payloadOf(final byte[] bytes)
+    {
+        return new PayloadRun(1).of(new UnsafeBuffer(bytes), 0, bytes.length);
     }
 
     private static void append(
@@ -185,9 +215,9 @@ public final class GroupRestore
         final long term,
         final long token,
         final long clusterTimeNs,
-        final DirectBuffer payload)
+        final PayloadRun payload)
     {
-        for (long index; (index = log.append(type, term, token, clusterTimeNs, payload, 0, payload.capacity())) < 0;)
+        for (long index; (index = log.append(type, term, token, clusterTimeNs, payload)) < 0;)
         {
             if (Refusal.STORAGE_FULL.is(index))
             {

@@ -13,6 +13,7 @@ import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.ParentFile;
 import io.ukehi.internal.log.SegmentedLog;
+import io.ukehi.internal.raft.PayloadRun;
 import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.internal.segment.LogTail;
@@ -193,10 +194,10 @@ public record LogCopy(
                 // A snapshot has replaced the beginning of the log.
                 log.resetTo(before.index(), before.term(), before.token(), before.clusterTimeNs(), before.crc());
             }
-            while (reader.next())
+            while (reader.nextFrame())
             {
-                append(log, reader.entry());
-                entries++;
+                append(log, reader.entry(), reader.block());
+                entries += reader.block().count();
             }
             finish(log, found);
         }
@@ -208,13 +209,13 @@ public record LogCopy(
         return entries;
     }
 
-    private static void append(final SegmentedLog log, final WalEntry entry)
+    private static void append(final SegmentedLog log, final WalEntry entry, final PayloadRun block)
     {
+        final long lastIndex = entry.index() + block.count() - 1;
         long index;
         do
         {
-            index = log.append(entry.type(), entry.term(), entry.token(), entry.clusterTimeNs(),
-                entry.payload(), 0, entry.payload().capacity());
+            index = log.append(entry.type(), entry.term(), entry.token(), entry.clusterTimeNs(), block);
             if (Refusal.BACK_PRESSURED.is(index))
             {
                 pump(log);
@@ -225,7 +226,7 @@ public record LogCopy(
         {
             throw new StorageException("no room for the copy");
         }
-        Invariant.check(entry.index() == index, "an entry at its index", index, entry.index());
+        Invariant.check(log.lastIndex() == lastIndex, "a frame at its indexes", log.lastIndex(), lastIndex);
     }
 
     private static void finish(final SegmentedLog log, final WalReport found)
