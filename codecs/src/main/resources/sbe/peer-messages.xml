@@ -80,7 +80,7 @@
         <field name="senderRunId" id="101" type="RunId"/>
     </sbe:message>
 
-    <sbe:message name="Append" id="3" description="Entries of the leader's log; their frames follow the block as they are on its disk, or in their short form">
+    <sbe:message name="Append" id="3" description="Entries of the leader's log; their frames follow the block as they are on its disk">
         <field name="checksum" id="1" type="Checksum" description="Covers header and block only"/>
         <field name="groupId" id="2" type="GroupId"/>
         <field name="clusterId" id="3" type="ClusterId"/>
