@@ -77,6 +77,38 @@ class SnapshotScheduleTest
     }
 
     @Test
+    void shouldTakeOneAtTheEndOfEachFrameThatHasACommonIndex()
+    {
+        final Member member = new Member(POLICY, 1_000_000);
+        final Member large = new Member(POLICY.amortized(100, Long.MAX_VALUE), 10 * CHUNK_LENGTH);
+        for (long last = 30; last <= 1_800; last += 30)
+        {
+            for (final Member each : List.of(member, large))
+            {
+                each.schedule.frameFirstIndex = last - 29;
+                each.apply(last);
+            }
+        }
+        assertEquals(List.of(120L, 210L, 300L, 420L), member.taken.subList(0, 4));
+        assertEquals(List.of(120L, 810L, 1_620L), large.taken);
+    }
+
+    @Test
+    void shouldWaitForMoreLogOnALargeDiskUnlessTheIndexMustBeCommon()
+    {
+        final SnapshotPolicy policy = POLICY.amortized(100, Long.MAX_VALUE).sparing(10_000);
+        final SnapshotSchedule schedule = new SnapshotSchedule(policy, bytes -> false);
+        schedule.diskLength = 64 * 25_000;
+        assertEquals(10_000, schedule.intervalBytes());
+        schedule.isAtOwnTime = true;
+        assertEquals(25_000, schedule.intervalBytes());
+
+        assertEquals(10_000, policy.leastLogOn(0));
+        assertEquals(40_000, policy.leastLogOn(Long.MAX_VALUE));
+        assertEquals(15_000, policy.amortized(100, 15_000).leastLogOn(Long.MAX_VALUE));
+    }
+
+    @Test
     void shouldWaitForALogThatIsWorthIt()
     {
         final Member small = new Member(POLICY.amortized(100, Long.MAX_VALUE), 1_000);
