@@ -52,6 +52,7 @@ final class LogFile
         try (InputStream in = history.directory().open(name))
         {
             length = in.readNBytes(bytes.byteArray(), 0, SegmentHeader.LENGTH);
+            SegmentHeader.refuseIfLater(bytes, history.pathOf(file));
             final String fault = length < SegmentHeader.LENGTH ? "it has no header" : SegmentHeader.fault(crc, bytes);
             if (null != fault)
             {

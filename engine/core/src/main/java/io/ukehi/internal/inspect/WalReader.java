@@ -329,7 +329,7 @@ public final class WalReader implements AutoCloseable
     {
         for (final SegmentScan each : scans)
         {
-            if (WalFormat.NATIVE == each.format() && BitUtil.isAligned(each.file().length(), SegmentHeader.LENGTH))
+            if (each.format().isNative() && BitUtil.isAligned(each.file().length(), SegmentHeader.LENGTH))
             {
                 return each.file().length();
             }

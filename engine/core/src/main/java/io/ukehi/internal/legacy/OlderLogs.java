@@ -63,7 +63,7 @@ public final class OlderLogs
         return lastTerm + TERM_STEP;
     }
 
-    /** The format of any segment file. It reads the whole file only if the header is not enough. */
+    /** The format of any segment file, for both native ones {@code NATIVE}. It reads no more than it needs. */
     public static WalFormat formatOf(final StorageFile file, final long sequence)
     {
         if (file.length() >= SegmentHeader.LENGTH)

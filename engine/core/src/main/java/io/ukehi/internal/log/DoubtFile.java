@@ -4,6 +4,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.raft.DoubtStore;
+import io.ukehi.internal.storage.LaterFormat;
 import io.ukehi.internal.storage.Storage;
 import io.ukehi.log.Durability;
 import io.ukehi.log.RecoveryCase;
@@ -18,13 +19,17 @@ import org.agrona.MutableDirectBuffer;
  * follows protocol-aware recovery (FAST '18). The file holds two copies: see {@link TwoCopyFile}. After the first 16
  * bytes:
  * <pre>
- *   16              24              32      36
- *  +---------------+---------------+-------+-----------------------+
- *  |doubtful to i64|   term  i64   |reason | zeros up to 512       |
- *  +---------------+---------------+-------+-----------------------+
+ *   16              24              32      36      40              48
+ *  +---------------+---------------+-------+-------+---------------+-------------------+
+ *  | 2^63 - 1  i64 |   term  i64   |version|reason |doubtful to i64| zeros up to 512   |
+ *  +---------------+---------------+-------+-------+---------------+-------------------+
  * </pre>
- * Without the file, or with 0 in the first field, the member is not in doubt. If no copy is valid, everything is in
+ * Without the file, or with "doubtful to" 0, the member is not in doubt. If no copy is valid, everything is in
  * doubt, up to the term that the node has stored. That doubt ends like any other.
+ * <p>
+ * <b>The version is that of the whole directory.</b> Releases up to 0.7.0 had "doubtful to" at 16 and the reason at 32.
+ * They would take a segment of a later version for damage, and set it aside. But they refuse a doubt with an unknown
+ * reason before they change the log, so the first two fields show them one.
  * <p>
  * Duty-cycle thread.
  */
@@ -86,9 +91,13 @@ public final class DoubtFile implements DoubtStore, AutoCloseable
 
     /** "UKDT". */
     private static final int MAGIC = 0x54444B55;
-    private static final int INDEX_OFFSET = TwoCopyFile.BODY_OFFSET;
-    private static final int TERM_OFFSET = INDEX_OFFSET + Long.BYTES;
-    private static final int REASON_OFFSET = TERM_OFFSET + Long.BYTES;
+    /** Stands for release 0.8.0. */
+    private static final int VERSION = 800;
+    private static final int OLDER_INDEX_OFFSET = TwoCopyFile.BODY_OFFSET;
+    private static final int TERM_OFFSET = OLDER_INDEX_OFFSET + Long.BYTES;
+    private static final int VERSION_OFFSET = TERM_OFFSET + Long.BYTES;
+    private static final int REASON_OFFSET = VERSION_OFFSET + Integer.BYTES;
+    private static final int INDEX_OFFSET = REASON_OFFSET + Integer.BYTES;
 
     private final Storage storage;
     private TwoCopyFile file;
@@ -111,6 +120,36 @@ public final class DoubtFile implements DoubtStore, AutoCloseable
             }
         }
         return doubt;
+    }
+
+    /** Throws if a later release has used a directory. Changes nothing. */
+    static void refuseIfLater(final Storage storage)
+    {
+        inspect(storage, new ArrayList<>());
+    }
+
+    /** Keeps earlier releases out of the directory, before it gets data that they cannot read; durable on return. */
+    void upgrade()
+    {
+        if (null == file)
+        {
+            create(0, 0, null);
+        }
+        else if (isOlder())
+        {
+            put(file.record, doubtfulTo(), term(), reason());
+            file.store();
+        }
+    }
+
+    private boolean isOlder()
+    {
+        final int version = file.record.getInt(VERSION_OFFSET, LITTLE_ENDIAN);
+        if (version > VERSION)
+        {
+            throw LaterFormat.refusal("the data directory", version, VERSION);
+        }
+        return version < VERSION;
     }
 
     /**
@@ -156,7 +195,7 @@ public final class DoubtFile implements DoubtStore, AutoCloseable
         }
     }
 
-    /** Whether an earlier doubt has ended. Only a leader can end one, so the directory has had a term and a log. */
+    /** Whether the file has no doubt. Only a leader or a log's start leaves it so, so the directory has had a log. */
     static boolean wasEnded(final Storage storage)
     {
         return storage.exists(FILE_NAME) && 0 == inspect(storage, new ArrayList<>()).doubtfulTo();
@@ -165,7 +204,7 @@ public final class DoubtFile implements DoubtStore, AutoCloseable
     @Override
     public long doubtfulTo()
     {
-        return null == file ? 0 : file.record.getLong(INDEX_OFFSET, LITTLE_ENDIAN);
+        return null == file ? 0 : file.record.getLong(isOlder() ? OLDER_INDEX_OFFSET : INDEX_OFFSET, LITTLE_ENDIAN);
     }
 
     /** Highest term that the node had stored when it came into doubt; 0 if there is none. */
@@ -177,7 +216,8 @@ public final class DoubtFile implements DoubtStore, AutoCloseable
     /** The reason, the first one if there were several; null if there is no doubt. */
     public Reason reason()
     {
-        return 0 == doubtfulTo() ? null : Reason.of(file.record.getInt(REASON_OFFSET, LITTLE_ENDIAN));
+        return 0 == doubtfulTo() ? null :
+            Reason.of(file.record.getInt(isOlder() ? VERSION_OFFSET : REASON_OFFSET, LITTLE_ENDIAN));
     }
 
     @Override
@@ -227,6 +267,8 @@ public final class DoubtFile implements DoubtStore, AutoCloseable
     private static void put(
         final MutableDirectBuffer record, final long index, final long term, final Reason reason)
     {
+        record.putLong(OLDER_INDEX_OFFSET, UNBOUNDED, LITTLE_ENDIAN);
+        record.putInt(VERSION_OFFSET, VERSION, LITTLE_ENDIAN);
         record.putLong(INDEX_OFFSET, index, LITTLE_ENDIAN);
         record.putLong(TERM_OFFSET, term, LITTLE_ENDIAN);
         record.putInt(REASON_OFFSET, null == reason ? 0 : reason.code, LITTLE_ENDIAN);

@@ -83,6 +83,7 @@ public final class FoundSegments implements AutoCloseable
         {
             final StorageFile file = storage.open(SegmentFiles.fileName(sequence), Storage.Mapping.READ_ONLY);
             files.add(file);
+            SegmentHeader.refuseIfLater(file.head(), file.name());
             formats.add(OlderLogs.formatOf(file, sequence));
             // Together they may be larger than the memory, so each is read when it is needed.
             file.release();

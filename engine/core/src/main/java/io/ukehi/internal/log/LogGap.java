@@ -93,7 +93,7 @@ final class LogGap
         final LogSegment active = chain.active;
         if (!active.isWritable)
         {
-            active.attach(storage.open(active.file().name(), config.writableMapping()), true).close();
+            active.reopen(storage, config.writableMapping()).close();
         }
         active.file().bypassMappingOnce();
         active.file().write(SegmentHeader.LENGTH, active.end - SegmentHeader.LENGTH);

@@ -82,6 +82,7 @@ final class LogRecovery
 
     static LogRecovery recover(final Storage storage, final LogConfig config, final NanoClock clock)
     {
+        DoubtFile.refuseIfLater(storage);
         NativeReplacement.removeUnfinished(storage);
         final SegmentsFile segmentsFile = SegmentsFile.open(storage);
         LogRecovery recovery = null;
@@ -206,6 +207,7 @@ final class LogRecovery
         {
             isRepairUnsure = 0 != doubt.doubtfulTo();
             raise(doubt);
+            doubt.upgrade();
             segmentsFile.lower(segments.isEmpty() ? SegmentScan.NO_SEQUENCE : segments.getLast().sequence);
             final long nextSequence = removeWhatFollows();
             supply = new SegmentSupply(storage, config, clock, nextSequence);
@@ -313,7 +315,7 @@ final class LogRecovery
             continueAfterOlder(newest);
             return;
         }
-        newest.attach(storage.open(newest.file().name(), config.writableMapping()), true);
+        newest.reopen(storage, config.writableMapping());
         marks = SegmentMarks.of(newest.file());
         rewrite(newest);
     }

@@ -32,7 +32,7 @@ public final class NativeSegmentScan extends SegmentScan
         final boolean isNewest,
         final boolean isSynced)
     {
-        super(sequence, file, WalFormat.NATIVE);
+        super(sequence, file, SegmentHeader.isWithoutBlocks(file.head()) ? WalFormat.NATIVE_V2 : WalFormat.NATIVE);
         this.buffer = file.head();
         this.logId = logId;
         this.isNewest = isNewest;

@@ -3,6 +3,7 @@ package io.ukehi.internal.segment;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.ukehi.internal.checksum.Crc32c;
+import io.ukehi.internal.storage.LaterFormat;
 import io.ukehi.internal.storage.StorageFile;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -35,7 +36,10 @@ public final class SegmentHeader
     /** "WAL2". */
     public static final int MAGIC = 0x57414C32;
 
-    public static final int VERSION = 2;
+    public static final int VERSION = 3;
+
+    /** Releases up to 0.7.0 have written it. It differs only in that each frame has one entry. */
+    public static final int VERSION_WITHOUT_BLOCKS = 2;
 
     /** Where the first frame begins, in bytes. */
     public static final int LENGTH = 4096;
@@ -97,6 +101,33 @@ public final class SegmentHeader
         file.write(0, SECTOR_LENGTH);
     }
 
+    /** Whether an identity is valid, and has the version that allows no blocks. */
+    public static boolean isWithoutBlocks(final DirectBuffer buffer)
+    {
+        return buffer.capacity() >= LENGTH && VERSION_WITHOUT_BLOCKS == buffer.getInt(VERSION_OFFSET, LITTLE_ENDIAN) &&
+            null == fault(new Crc32c(), buffer);
+    }
+
+    /** Gives a valid identity the present version, with the write of one sector; not durable on return. */
+    public static void upgrade(final StorageFile file)
+    {
+        final MutableDirectBuffer buffer = file.buffer();
+        buffer.putInt(VERSION_OFFSET, VERSION, LITTLE_ENDIAN);
+        buffer.putInt(CRC_OFFSET, computeCrc(new Crc32c(), buffer), LITTLE_ENDIAN);
+        file.write(0, SECTOR_LENGTH);
+    }
+
+    /** Throws if a later release has written an identity. The checksum tells that from a damaged version. */
+    public static void refuseIfLater(final DirectBuffer buffer, final String name)
+    {
+        if (buffer.capacity() >= LENGTH && MAGIC == buffer.getInt(MAGIC_OFFSET, LITTLE_ENDIAN) &&
+            buffer.getInt(VERSION_OFFSET, LITTLE_ENDIAN) > VERSION &&
+            buffer.getInt(CRC_OFFSET, LITTLE_ENDIAN) == computeCrc(new Crc32c(), buffer))
+        {
+            throw LaterFormat.refusal(name, buffer.getInt(VERSION_OFFSET, LITTLE_ENDIAN), VERSION);
+        }
+    }
+
     private static int computeCrc(final Crc32c crc, final DirectBuffer buffer)
     {
         return crc.reset()
@@ -129,9 +160,10 @@ public final class SegmentHeader
      */
     static boolean isHalfPut(final DirectBuffer buffer)
     {
+        final int version = buffer.getInt(VERSION_OFFSET, LITTLE_ENDIAN);
         return 0 == buffer.getInt(CRC_OFFSET, LITTLE_ENDIAN) &&
             isZeroOr(MAGIC, buffer.getInt(MAGIC_OFFSET, LITTLE_ENDIAN)) &&
-            isZeroOr(VERSION, buffer.getInt(VERSION_OFFSET, LITTLE_ENDIAN)) &&
+            (isZeroOr(VERSION, version) || VERSION_WITHOUT_BLOCKS == version) &&
             isZeroOr(LENGTH, buffer.getInt(HEADER_LENGTH_OFFSET, LITTLE_ENDIAN));
     }
 
@@ -149,9 +181,9 @@ public final class SegmentHeader
         {
             return "magic number is 0x" + Integer.toHexString(magic) + ", not 0x" + Integer.toHexString(MAGIC);
         }
-        if (VERSION != version)
+        if (VERSION != version && VERSION_WITHOUT_BLOCKS != version)
         {
-            return "format version is " + version + ", this program reads " + VERSION;
+            return "format version is " + version + ", this program reads up to " + VERSION;
         }
         final int expected = computeCrc(crc, buffer);
         final int found = buffer.getInt(CRC_OFFSET, LITTLE_ENDIAN);

@@ -29,11 +29,12 @@ public final class BackupReader
     {
         this.in = in;
         final UnsafeBuffer head = new UnsafeBuffer(in.readNBytes(SnapshotManifest.FILE_LENGTH));
+        SnapshotManifest.refuseIfLater(head, "the backup");
         manifest = SnapshotManifest.decode(head, 0, head.capacity());
         if (null == manifest || head.capacity() < SnapshotManifest.FILE_LENGTH)
         {
             throw new SnapshotException(
-                "this is not a backup that this version can read, or its beginning is damaged" + REMEDY);
+                "this is not a backup, or its beginning is damaged" + REMEDY);
         }
     }
 

@@ -3,6 +3,7 @@ package io.ukehi.internal.snapshot;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.ukehi.internal.checksum.Crc32c;
+import io.ukehi.internal.storage.LaterFormat;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -13,7 +14,7 @@ import org.agrona.MutableDirectBuffer;
  *   0       4       8       12      16              24      28      32              40              48
  *  +-------+-------+-------+-------+---------------+-------+-------+---------------+---------------+
  *  | magic | CRC32C|version|length | cluster  i64  | group |chunk  |   index  i64  |   term  i64   |
- *  |       |       |   1   |       |               |       |length |               |               |
+ *  |       |       |   2   |       |               |       |length |               |               |
  *  +-------+-------+-------+-------+---------------+-------+-------+---------------+---------------+
  *   48              56              64              72      76      80      84      88      96
  *  +---------------+---------------+---------------+-------+-------+-------+-------+-------+-------+-----------+
@@ -63,7 +64,8 @@ public record SnapshotManifest(
 
     /** "UKSN". */
     private static final int MAGIC = 0x4E534B55;
-    private static final int VERSION = 1;
+    /** Version 1 has the same fields. Releases up to 0.7.0 read only that, and cannot read the present members. */
+    private static final int VERSION = 2;
     private static final int CRC_OFFSET = 4;
     private static final int VERSION_OFFSET = 8;
     private static final int LENGTH_OFFSET = 12;
@@ -141,6 +143,27 @@ public record SnapshotManifest(
     }
 
     /**
+     * Throws if a later release has written a manifest. The checksum tells that from a damaged version.
+     *
+     * @param what names the snapshot for a person.
+     */
+    static void refuseIfLater(final DirectBuffer buffer, final String what)
+    {
+        if (isIntact(buffer, 0, buffer.capacity()) && buffer.getInt(VERSION_OFFSET, LITTLE_ENDIAN) > VERSION)
+        {
+            throw LaterFormat.refusal(what, buffer.getInt(VERSION_OFFSET, LITTLE_ENDIAN), VERSION);
+        }
+    }
+
+    private static boolean isIntact(final DirectBuffer buffer, final int offset, final int length)
+    {
+        final int own = length < MEMBERS_OFFSET ? 0 : buffer.getInt(offset + LENGTH_OFFSET, LITTLE_ENDIAN);
+        return own >= MEMBERS_OFFSET && own <= Math.min(length, MAX_LENGTH) &&
+            MAGIC == buffer.getInt(offset, LITTLE_ENDIAN) &&
+            computeCrc(buffer, offset, own) == buffer.getInt(offset + CRC_OFFSET, LITTLE_ENDIAN);
+    }
+
+    /**
      * Reads a manifest.
      *
      * @param length available bytes. There may be more than the manifest has.
@@ -148,15 +171,14 @@ public record SnapshotManifest(
      */
     public static SnapshotManifest decode(final DirectBuffer buffer, final int offset, final int length)
     {
-        if (length < MEMBERS_OFFSET || MAGIC != buffer.getInt(offset, LITTLE_ENDIAN) ||
-            VERSION != buffer.getInt(offset + VERSION_OFFSET, LITTLE_ENDIAN))
+        if (!isIntact(buffer, offset, length))
         {
             return null;
         }
+        final int version = buffer.getInt(offset + VERSION_OFFSET, LITTLE_ENDIAN);
         final int own = buffer.getInt(offset + LENGTH_OFFSET, LITTLE_ENDIAN);
         final int membersLength = buffer.getInt(offset + MEMBERS_LENGTH_OFFSET, LITTLE_ENDIAN);
-        if (own < MEMBERS_OFFSET || own > Math.min(length, MAX_LENGTH) || membersLength != own - MEMBERS_OFFSET ||
-            computeCrc(buffer, offset, own) != buffer.getInt(offset + CRC_OFFSET, LITTLE_ENDIAN))
+        if (version < 1 || version > VERSION || membersLength != own - MEMBERS_OFFSET)
         {
             return null;
         }

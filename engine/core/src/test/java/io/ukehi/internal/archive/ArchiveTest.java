@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.internal.checksum.Crc32c;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.LogCursor;
 import io.ukehi.internal.log.ParentFile;
 import io.ukehi.internal.log.SegmentedLog;
+import io.ukehi.internal.raft.Blocks;
 import io.ukehi.internal.raft.ClockRecord;
 import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.storage.FileStorage;
@@ -27,6 +29,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -103,6 +106,16 @@ class ArchiveTest
             }
             link.committedIndex = log.lastIndex();
 
+            return this;
+        }
+
+        Member appendBlock(final int count)
+        {
+            final long index = log.lastIndex() + 1;
+            log.append(EntryType.COMMAND, 1, index, index,
+                Blocks.of(EntryType.COMMAND, 1, index, 0, Collections.nCopies(count, new byte[]{filling})));
+            log.flush();
+            link.committedIndex = log.lastIndex();
             return this;
         }
 
@@ -195,6 +208,45 @@ class ArchiveTest
         member.archiver.end();
         member.work(0);
         assertEquals(List.of("1-5", "6-8"), ranges());
+    }
+
+    @Test
+    void shouldEndEachFileWithAFrameWhenTheCommitIndexLiesWithinABlock() throws IOException
+    {
+        final Member member = new Member(1, 1 << 20).appendBlock(5).append(1, 100).appendBlock(4);
+        member.link.committedIndex = 2;
+        member.work(6).link.committedIndex = 8;
+        member.work(6).appendBlock(3).work(6);
+
+        assertEquals(List.of("1-5", "6-10", "11-13"), ranges());
+        assertEquals(checksumsOf(member.log), checksums());
+        assertEquals(List.of(), contents().damage());
+        assertEquals(List.of(), errors);
+    }
+
+    @Test
+    void shouldNotContinueAnotherLogWhenTheArchiveEndsWithinItsBlock() throws IOException
+    {
+        threeFiles();
+
+        new Member(2, 1 << 20).appendBlock(12).work(6).work(6);
+
+        assertEquals(1, errors.size());
+        assertTrue(errors.getFirst().contains("does not lead to " + pathOf(2)), errors::toString);
+    }
+
+    @Test
+    void shouldNameTheVersionOfAFileOfALaterRelease() throws IOException
+    {
+        threeFiles();
+        final UnsafeBuffer bytes = new UnsafeBuffer(Files.readAllBytes(pathOf(1)));
+        bytes.putByte(4, (byte)4);
+        bytes.putInt(12, new Crc32c().reset().update(bytes, 0, 12).update(bytes, 16, 496).value());
+        Files.write(pathOf(1), bytes.byteArray());
+
+        final String message = assertThrows(StorageException.class, this::checksums).getMessage();
+
+        assertTrue(message.startsWith(pathOf(1) + " has version 4"), message);
     }
 
     @Test

@@ -143,6 +143,28 @@ class TimelineTest
     }
 
     @Test
+    void shouldPassOverToTheLaterHistoryWhenTheJunctionLiesWithinABlock()
+    {
+        final Recording later = recording("2030-01-08T12:00:00Z", 3, 10);
+        final long timeNs = later.starts().getFirst().timeNs();
+        final UnsafeBuffer frame = new UnsafeBuffer(new byte[EntryFrame.HEADER_LENGTH + 24]);
+        EntryFrame.putHeader(frame, 0, 24, 1, 1, 0, timeNs, EntryType.COMMAND, 0);
+        EntryFrame.putMore(frame, 0, 4);
+        final Entries entries = run ->
+        {
+            run.wrap(frame, 0, frame.capacity(), 5);
+            return true;
+        };
+        final Recording earlier =
+            new Recording(List.of(new Recording.Start(0, 0, "origin", null, () -> entries)), null, timeNs, 5, timeNs);
+
+        final List<String> read = new ArrayList<>();
+        earlier.continuedBy(later).startFor(0).forEach(5, entry -> read.add(entry.index() + ":" + entry.type()));
+
+        assertEquals(List.of("1:2", "2:2", "3:2", "4:1", "5:1"), read);
+    }
+
+    @Test
     void shouldRefuseATimeThatComesTwice()
     {
         final String night = "2030-10-27 02:30";

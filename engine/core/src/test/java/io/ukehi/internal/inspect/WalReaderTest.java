@@ -62,7 +62,7 @@ class WalReaderTest
         }
         while (harness.history.lastIndex() < 200 || harness.firstOfSegment(2) > harness.history.lastIndex())
         {
-            if (0 == harness.history.lastIndex() % 11)
+            if (3 == harness.history.lastIndex() % 11)
             {
                 harness.appendBlock(4, 130);
             }

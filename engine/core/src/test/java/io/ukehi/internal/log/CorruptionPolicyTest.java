@@ -356,8 +356,8 @@ class CorruptionPolicyTest extends RecoveryTest
     void shouldLeaveNothingAfterWhenThereIsNoRoomToSetAside()
     {
         final SimDisk found = damaged(copy -> copy.flipBit(SECOND, 5_000, 1));
-        // The prepared segment goes, the doubt comes: half a segment of room is left.
-        found.capacity(found.allocated() - 8 * 1024 + 4 * 1024 + 4 * 1024);
+        // The prepared segment goes: half a segment of room is left.
+        found.capacity(found.allocated() - 8 * 1024 + 4 * 1024);
         assertThrows(StorageFullException.class, () -> open(found, CorruptionPolicy.TRUNCATE_TO_LAST_GOOD));
         assertEquals(List.of("doubt", "hard-state", "segments", FIRST, SECOND, THIRD), List.of(found.list()));
         found.capacity(SimDisk.UNBOUNDED);

@@ -152,6 +152,29 @@ class LogCrashTest
                 }
             }
         },
+        BLOCKS_AMONG_SINGLE_ENTRIES
+        {
+            @Override
+            void tell(final CrashableLog log)
+            {
+                for (int i = 0; i < 24; i++)
+                {
+                    log.appendSurely(i * 17 % 100);
+                    while (!log.appendBlock(0 == i % 5 ? 700 : 2 + i, 0 == i % 5 ? 1_500 : 600))
+                    {
+                        log.sync();
+                    }
+                    log.flush();
+                    log.flusherStep();
+                    if (7 == i % 8)
+                    {
+                        log.truncateFrom(log.most.firstOfFrame(log.most.lastIndex() - 300));
+                    }
+                }
+                log.sync();
+            }
+        },
+
         CLOSED_AND_OPENED
         {
             @Override
@@ -273,7 +296,7 @@ class LogCrashTest
         found.mapped(random.nextBoolean()).open();
         if (found.most.lastIndex() > 0 && 0 == random.nextInt(3))
         {
-            found.truncateFrom(1 + random.nextLong(found.most.lastIndex()));
+            found.truncateFrom(found.most.firstOfFrame(1 + random.nextLong(found.most.lastIndex())));
         }
         for (int i = random.nextInt(20); i >= 0; i--)
         {

@@ -243,7 +243,7 @@ class LogFailureTest
     {
         disk.capacity(LogHarness.SEGMENT_LENGTH - 1);
         assertThrows(StorageFullException.class, () -> open(Durability.BATCH));
-        assertEquals(0, disk.list().length);
+        assertEquals(0, LogHarness.segmentsIn(disk));
     }
 
     @Test

@@ -244,6 +244,7 @@ class MissingSegmentsTest
         assertEquals(RecoveryCase.MISSING_SEGMENT, WalReader.inspect(found).faults().getLast().row());
 
         found.lose(HardStateFile.FILE_NAME);
+        found.lose(DoubtFile.FILE_NAME);
         HardStateFile.open(found).close();
         final LogConfig config = LogHarness.config(Durability.BATCH).hasPeers(false);
         assertThrows(CorruptionException.class, () -> SegmentedLog.open(found, config.hasSnapshots(true), () -> 0));

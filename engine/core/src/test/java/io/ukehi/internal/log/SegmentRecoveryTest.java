@@ -71,16 +71,16 @@ class SegmentRecoveryTest extends RecoveryTest
     {
         for (final String name : new String[] {FIRST, SECOND, THIRD})
         {
-            assertDamaged(damaged(copy -> copy.overwrite(name, 4, new byte[] {3, 0, 0, 0})),
-                name, "format version is 3, this program reads 2");
+            assertDamaged(damaged(copy -> copy.overwrite(name, 4, new byte[] {4, 0, 0, 0})),
+                name, "format version is 4, this program reads up to 3");
         }
         // Even if it holds nothing that this program can see, it is not taken for an unused one.
         final byte[] empty = new byte[8 * 1024];
         final UnsafeBuffer bytes = new UnsafeBuffer(empty);
         bytes.putInt(0, SegmentHeader.MAGIC, ByteOrder.LITTLE_ENDIAN);
-        bytes.putInt(4, 3, ByteOrder.LITTLE_ENDIAN);
+        bytes.putInt(4, 4, ByteOrder.LITTLE_ENDIAN);
         final String next = SegmentFiles.fileName(3);
-        assertDamaged(damaged(copy -> copy.put(next, empty)), next, "version is 3");
+        assertDamaged(damaged(copy -> copy.put(next, empty)), next, "version is 4");
     }
 
     @ParameterizedTest

@@ -329,7 +329,7 @@ class SpareSegmentsTest
         final LogHarness harness = new LogHarness(disk, Durability.BATCH).mapped(isMapped);
         harness.segmentLength = 256 * 1024;
         harness.open();
-        while (disk.list().length < 4)
+        while (LogHarness.segmentsIn(disk) < 3)
         {
             harness.appendOne(1_900);
             harness.log.flush();

@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.ukehi.internal.backup.BackupFile;
+import io.ukehi.internal.checksum.Crc32c;
 import io.ukehi.internal.storage.FileStorage;
+import io.ukehi.log.StorageException;
 import io.ukehi.sim.SimDisk;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -72,6 +74,26 @@ class BackupReaderTest
             assertEquals(isDamaged, taken.store.hold().isDamaged(), "the next backup is refused");
             disk.flipBit(SnapshotFiles.part(SnapshotFiles.stem(10, taken.store.newest().term()), 2), 40, 0);
         }
+    }
+
+    /** Release 0.7.0 reads only version 1. */
+    @Test
+    void shouldWriteVersionTwoReadVersionOneAndNameALaterOne() throws IOException
+    {
+        assertEquals(2, backup[8]);
+
+        reader(withVersion(1)).verify();
+        final String message = assertThrows(StorageException.class, () -> reader(withVersion(3))).getMessage();
+
+        assertTrue(message.startsWith("the backup has version 3"), message);
+    }
+
+    private byte[] withVersion(final int version)
+    {
+        final UnsafeBuffer bytes = new UnsafeBuffer(backup.clone());
+        bytes.putInt(8, version);
+        bytes.putInt(4, new Crc32c().compute(bytes, 8, bytes.getInt(12) - 8));
+        return bytes.byteArray();
     }
 
     @Test

@@ -12,9 +12,13 @@ import io.ukehi.LocalMembers;
 import io.ukehi.internal.archive.Archive;
 import io.ukehi.internal.cli.common.Output;
 import io.ukehi.internal.inspect.WalReader;
+import io.ukehi.internal.log.LogConfig;
+import io.ukehi.internal.log.SegmentedLog;
+import io.ukehi.internal.raft.Blocks;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.Terms;
+import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.kv.KvCodec;
 import io.ukehi.kv.KvReplyDecoder;
 import io.ukehi.kv.KvStateMachine;
@@ -29,6 +33,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
@@ -249,6 +254,97 @@ class ArchiveCommandsTest
         assertEquals(List.of("good", "second", "third"), valuesOfReplay());
         assertTrue(printed.contains("continues " + identityOf(tree.get(0)) + " after entry " + index), printed);
         assertEquals(List.of("good", "bad", "worse"), valuesOfReplay("--cluster", identityOf(tree.get(0))));
+        assertEquals(List.of(), errors);
+    }
+
+    /** Gives a stopped member a block of puts of the key "a". Returns the index of the first. */
+    private long appendBlock(final String directory, final String... values)
+    {
+        final Path path = root.resolve(directory);
+        final UnsafeBuffer command = new UnsafeBuffer(new byte[1024]);
+        final List<byte[]> bodies = Stream.of(values).map(value -> Arrays.copyOf(command.byteArray(), KvCodec.encodePut(
+            command, 0, new UnsafeBuffer("a".getBytes(UTF_8)), 0, 1, new UnsafeBuffer(value.getBytes(UTF_8)), 0,
+            value.length()))).toList();
+        final LogConfig config = new LogConfig().logId(WalReader.inspect(path).identity().logId());
+        try (FileStorage storage = FileStorage.open(path);
+            SegmentedLog log = SegmentedLog.open(storage, config, () -> 0))
+        {
+            final long index = log.append(EntryType.COMMAND, log.lastTerm(), log.lastToken() + 1,
+                log.lastClusterTimeNs(), Blocks.of(EntryType.COMMAND, -1, 1, 0, bodies));
+            log.onCommit(index + 1);
+            return index;
+        }
+    }
+
+    private List<JSONObject> dump(final String directory)
+    {
+        assertEquals(0, run("wal", "dump", root.resolve(directory).toString(), "--json"), () -> printed);
+        return printed.lines().map(JSONObject::new).toList();
+    }
+
+    @Test
+    void shouldDumpSalvageAndReplayEachCommandOfABlock()
+    {
+        launch("data", 1, context -> context.archiveDirectoryName(null));
+        put(0, "a", "0");
+        close();
+        final long index = appendBlock("data", "1", "two", "3");
+
+        final List<JSONObject> entries = dump("data");
+        assertEquals(index + 2, entries.size());
+        for (int i = 0; i < 3; i++)
+        {
+            final JSONObject entry = entries.get((int)index - 1 + i);
+            final byte[] payload = Base64.getDecoder().decode(entry.getString("payload"));
+            assertEquals(index + i, entry.getLong("index"));
+            assertEquals(Long.decode(entries.get((int)index - 2).getString("token")) + 1 + i,
+                Long.decode(entry.getString("token")));
+            assertEquals(1 + i, new UnsafeBuffer(payload).getLong(Long.BYTES), "its own correlation id");
+            assertTrue(new String(payload, UTF_8).endsWith(List.of("a1", "atwo", "a3").get(i)));
+        }
+
+        assertEquals(0, run("wal", "salvage", root + "/data", root + "/copy"), () -> printed);
+        assertEquals(entries.toString(), dump("copy").toString());
+        try (WalReader data = WalReader.open(root.resolve("data"));
+            WalReader copy = WalReader.open(root.resolve("copy")))
+        {
+            assertEquals(data.report().lastIndex(), copy.report().lastIndex());
+            assertTrue(data.tail().isSame(copy.tail()), "the same frames as the other members have");
+        }
+
+        assertEquals(0, run("replay", root + "/data", "--table", "1"), () -> printed);
+        assertTrue(printed.contains("\"value\":\"two\""), "the recorded commit index ends the replay: " + printed);
+    }
+
+    @Test
+    void shouldRestoreTwiceIntoTheMiddleOfABlock()
+    {
+        launch("data", 1, context -> context);
+        put(0, "a", "0");
+        close();
+        final long index = appendBlock("data", "1", "2", "3", "bad", "worse");
+        launch("data", 1, context -> context);
+        put(0, "b", "later");
+        close();
+        final String first = identityOf(histories().getFirst());
+        assertEquals(List.of("2", "3"), valuesOfReplay("--from", "" + (index + 1), "--to", "" + (index + 2)));
+
+        assertEquals(0, restore("second", "--to", "" + (index + 2)), () -> printed);
+        assertTrue(printed.matches("(?s).*last command is entry .*a3.*first command left out is .*abad.*"), printed);
+        assertTrue(printed.contains("leaves out 3 commands"), printed);
+        launch("second", 1, context -> context);
+        put(0, "a", "second");
+        close();
+        assertEquals(index + 2, histories().getLast().getLong("parentIndex"));
+        assertEquals(List.of("0", "1", "2", "3", "second"), valuesOfReplay());
+
+        assertEquals(0, restore("third", "--to", "" + (index + 1)), () -> printed);
+        launch("third", 1, context -> context);
+        put(0, "a", "third");
+        close();
+        assertEquals(3, histories().size());
+        assertEquals(List.of("0", "1", "2", "third"), valuesOfReplay());
+        assertEquals(List.of("0", "1", "2", "3", "bad", "worse"), valuesOfReplay("--cluster", first));
         assertEquals(List.of(), errors);
     }
 

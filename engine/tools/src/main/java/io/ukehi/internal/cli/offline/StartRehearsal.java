@@ -9,7 +9,6 @@ import io.ukehi.internal.os.Platform;
 import io.ukehi.internal.replica.MemberDirectory;
 import io.ukehi.internal.replica.MemberStart;
 import io.ukehi.internal.segment.SegmentHeader;
-import io.ukehi.internal.segment.WalFormat;
 import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.internal.snapshot.SnapshotStore;
@@ -112,7 +111,7 @@ public final class StartRehearsal
         int length = 2 * SegmentHeader.LENGTH;
         for (final SegmentReport segment : found.segments())
         {
-            if (WalFormat.NATIVE == segment.format() && segment.length() >= length)
+            if (segment.format().isNative() && segment.length() >= length)
             {
                 length = (int)(segment.length() / SegmentHeader.LENGTH * SegmentHeader.LENGTH);
             }

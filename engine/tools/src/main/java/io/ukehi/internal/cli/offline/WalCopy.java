@@ -7,7 +7,6 @@ import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.os.FileErrors;
 import io.ukehi.internal.os.LockedFile;
 import io.ukehi.internal.replica.MemberDirectory;
-import io.ukehi.internal.segment.WalFormat;
 import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.internal.storage.FileStorage;
@@ -144,7 +143,7 @@ final class WalCopy
         }
         // A directory of the earlier implementation has only the log.
         final boolean hadVote = found.hardState().exists() || null != found.identity() ||
-            found.segments().stream().anyMatch(segment -> WalFormat.NATIVE == segment.format());
+            found.segments().stream().anyMatch(segment -> segment.format().isNative());
         if (hadVote && 0 == found.hardState().validCopies() && 0 == termSeen)
         {
             throw new StorageException("term and vote of " + source + " are lost, so that the member might vote " +
