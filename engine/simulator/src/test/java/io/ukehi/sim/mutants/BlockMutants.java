@@ -9,6 +9,8 @@ final class BlockMutants
     static final String APPLIER = "internal/statemachine/BlockApplier";
     static final String RANDOM_LOGS = "internal.statemachine.BlockApplierTest";
     private static final String LOG = "internal/log/SegmentedLog";
+    private static final String FRAME = "internal/segment/EntryFrame";
+    private static final String IS_SUMMED = "(int)(first >>> Integer.SIZE) == computeCrc(crc, buffer, offset, length)";
 
     private BlockMutants()
     {
@@ -57,10 +59,17 @@ final class BlockMutants
                 "internal/log/SegmentWriter", "segment.file().fsync();\n        final long nowNs",
                 "if (offset >= end || 0 == io.ukehi.internal.segment.EntryFrame.more(segment.buffer(), offset)) " +
                 "segment.file().fsync(); final long nowNs"),
-            new Mutant("blocks: recovery takes a torn one for whole", 142, "internal/segment/EntryFrame",
-                "(int)(first >>> Integer.SIZE) == computeCrc(crc, buffer, offset, length) &&",
-                "(more(buffer, offset) > 0 && length > 512 || " +
-                "(int)(first >>> Integer.SIZE) == computeCrc(crc, buffer, offset, length)) &&"),
+            new Mutant("blocks: recovery takes a torn one for whole", 142, FRAME, IS_SUMMED,
+                "(more(buffer, offset) > 0 && isZero(buffer, offset + length - 32, 32) || " + IS_SUMMED + ")"),
+            new Mutant("blocks: a flipped bit in their commands goes unnoticed", 142, FRAME, IS_SUMMED,
+                "(more(buffer, offset) > 0 && !isZero(buffer, offset + length - 32, 32) || " + IS_SUMMED + ")"),
+            new Mutant("blocks: a repair stores only the first half", 142, "internal/log/FrameRepair",
+                "position - from, length);",
+                "position - from, EntryFrame.more(source, offset) > 0 ? length / 2 : length);"),
+            new Mutant("blocks: a restore keeps the commands after its target", 142,
+                "internal/cli/offline/GroupRestore", List.of(
+                    new Mutant.Edit("block.limit(entry.ordinal() + 1);", ""),
+                    new Mutant.Edit("log.lastIndex() == entry.index()", "true"))).huntedBy("histories"),
             new Mutant("blocks: a truncation keeps the commands after the first", 142, "internal/consensus/Follower",
                 "            state.truncateFrom(index);",
                 "state.log.read(index, index, 0, own); own.next(); " +
