@@ -71,10 +71,10 @@
             <validValue name="REJECTED_KEYS_FULL" description="Not applied: the table of request keys has no room for a new key">14</validValue>
             <validValue name="REJECTED_NUMBER_USED" description="Not applied: the number is not above the last number that was applied for this sender">15</validValue>
             <validValue name="REJECTED_UNSUPPORTED" description="Never sent">16</validValue>
-            <validValue name="COMMITTED_WITH_NUMBER" description="As COMMITTED, for a kept reply of a named sender: the command's number, an int64, comes before the state machine's bytes and counts in the length. A client reports it as COMMITTED">17</validValue>
+            <validValue name="COMMITTED_WITH_NUMBER" description="As COMMITTED, for a named sender: the command's number, an int64 that is 0 if it had none, comes before the state machine's bytes and counts in the length. A client reports it as COMMITTED">17</validValue>
             <validValue name="FAILED" description="The command has changed nothing and never will: the state machine has thrown and undone it, or an operator has passed over it. The index is that of its entry. For a named sender the command's number follows, an int64 that is 0 if it had none">18</validValue>
         </enum>
-        <enum name="CommandKind" encodingType="int32" description="What a CommandRecord asks for. A client may send other kinds than PLAIN only after a ConnectReply has said that keys and names are AVAILABLE">
+        <enum name="CommandKind" encodingType="uint8" description="What a CommandRecord asks for. A client may send other kinds than PLAIN only after a ConnectReply has said that keys and names are AVAILABLE">
             <validValue name="PLAIN" description="A command; the user's bytes follow">0</validValue>
             <validValue name="KEYED" description="A command with a request key; a KeyedCommandEntry follows">1</validValue>
             <validValue name="SETTLE" description="The final outcome of a request key; a SettleEntry follows">2</validValue>
@@ -198,36 +198,39 @@
         <field name="branchIndex" id="19" type="int64" description="The first entry of the newest branch; 0 if there is none"/>
     </sbe:message>
 
-    <sbe:message name="Command" id="3" description="One or more commands for the state machine. Each is a CommandRecord followed by the command's bytes; together they fill the message after the block">
+    <sbe:message name="Command" id="3" blockLength="32" description="One or more blocks of commands for the state machine. Each begins with a CommandRecord; with the padding they fill the rest of the message">
         <field name="checksum" id="1" type="Checksum"/>
         <field name="groupId" id="2" type="GroupId"/>
         <field name="clusterId" id="3" type="ClusterId"/>
         <field name="clientId" id="4" type="ClientId"/>
+        <field name="padding" id="5" type="int32" description="Number of zeros after the last block, which fill the message's last datagram"/>
     </sbe:message>
 
-    <sbe:message name="CommandRecord" id="40" description="One command within a Command message; never sent by itself. The user's bytes follow, and zeros up to a multiple of 8 bytes">
-        <field name="length" id="1" type="int32" description="Bytes of the log entry's payload: the last three fields of this record and the user's bytes"/>
-        <field name="kind" id="2" type="CommandKind" description="What follows this record"/>
-        <field name="sessionId" id="3" type="int64" description="The session, from SessionOpened. The bytes from here to the end of the user's bytes are the payload of the log entry"/>
-        <field name="sequence" id="4" type="int64" description="Number of the command in its session: 1, 2, 3, and so on; the same whenever it is sent again"/>
-        <field name="firstUnanswered" id="5" type="int64" description="Lowest sequence number whose reply the client does not have; at most this command's own number"/>
+    <sbe:message name="CommandRecord" id="40" description="The head of a block within a Command message; never sent by itself. The uint16 lengths of all bodies but the last follow, and then the bodies. Zeros fill the lengths and each body to a multiple of 8 bytes">
+        <field name="length" id="1" type="int32" description="Bytes from sessionId to the end of the last body; at most 17,408 if there are several bodies"/>
+        <field name="kind" id="2" type="CommandKind" description="What each body is"/>
+        <field name="more" id="6" type="uint16" offset="6" description="Number of bodies after the first, at most 1,023. Each has the next sequence number"/>
+        <field name="sessionId" id="3" type="int64" description="The session, from SessionOpened. The bytes from here to the end of the last body are the payload of the log's frame"/>
+        <field name="sequence" id="4" type="int64" description="Number of the first command in its session: 1, 2, 3, and so on; the same whenever it is sent again"/>
+        <field name="firstUnanswered" id="5" type="int64" description="Lowest sequence number whose reply the client does not have; at most the first command's number"/>
     </sbe:message>
 
-    <sbe:message name="Reply" id="4" description="The outcomes of one or more commands. Each is a ReplyRecord followed by the state machine's reply; together they fill the message after the block">
+    <sbe:message name="Reply" id="4" description="The outcomes of one or more commands. They come in blocks, each of which begins with a ReplyRecord; with the padding they fill the rest of the message">
         <field name="checksum" id="1" type="Checksum"/>
         <field name="groupId" id="2" type="GroupId"/>
         <field name="clusterId" id="3" type="ClusterId"/>
         <field name="clientId" id="4" type="ClientId"/>
         <field name="leaderId" id="5" type="NodeId"/>
-        <field name="reserved" id="6" type="int32" description="0"/>
+        <field name="padding" id="6" type="int32" description="Number of zeros after the last block, which fill the message's last datagram"/>
     </sbe:message>
 
-    <sbe:message name="ReplyRecord" id="41" blockLength="32" description="One reply within a Reply message; never sent by itself. The state machine's bytes follow, and zeros up to a multiple of 8 bytes">
+    <sbe:message name="ReplyRecord" id="41" blockLength="32" description="The head of a block within a Reply message; never sent by itself. Lengths and bodies follow as after a CommandRecord. Each body is a reply of the state machine">
         <field name="sequence" id="1" type="int64" description="Number of the command in its session; 0 in a SESSION_LOST that answers no particular command"/>
         <field name="index" id="2" type="int64" description="Log index of the command; 0 if it was rejected. In the SESSION_LOST of a session that the state machine has closed: the number after that of the session's last applied command"/>
         <field name="token" id="3" type="int64" description="Fencing token of the command; 0 if it was rejected. In the SESSION_LOST of a session that the state machine has closed: the number of the last message to the session"/>
-        <field name="length" id="4" type="int32" description="Length of the state machine's reply in bytes"/>
+        <field name="length" id="4" type="int32" description="Bytes from the end of this record to the end of the last body"/>
         <field name="code" id="5" type="ReplyCode"/>
+        <field name="more" id="6" type="uint16" offset="30" description="Number of bodies after the first, at most 1,023. Each has the same code, and the next sequence, index and token"/>
     </sbe:message>
 
     <sbe:message name="Redirect" id="5" description="Sent to all connected clients when the term, the leader, the cluster's identity or its history changes">

@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
 <!--
   The payloads of log entries. The entry's frame has its type (internals/formats.md), so the payload needs no SBE header. A
-  command's payload begins with its block, and the user's bytes follow. It has the same layout as the end of a CommandRecord in the
+  command's payload begins with its head, and the table and bodies follow. It has the same layout as the end of a CommandRecord in the
   client's message, so that a command is copied only once, from the Aeron buffer into the log.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"

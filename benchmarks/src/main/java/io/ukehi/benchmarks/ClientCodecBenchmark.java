@@ -3,12 +3,12 @@ package io.ukehi.benchmarks;
 import io.ukehi.codecs.client.CommandEncoder;
 import io.ukehi.codecs.client.CommandRecordEncoder;
 import io.ukehi.codecs.client.MessageHeaderEncoder;
-import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.internal.aeron.stream.MessageSeal;
 import io.ukehi.internal.transport.ClientAdapter;
 import io.ukehi.internal.transport.ClientMessageEncoder;
 import io.ukehi.internal.transport.ClientRequest;
 import io.ukehi.internal.transport.DropCounters;
+import io.ukehi.internal.transport.KeptReply;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import org.agrona.BitUtil;
@@ -57,6 +57,7 @@ public class ClientCodecBenchmark
         new ClientMessageEncoder(CLUSTER_ID, GROUP_ID, NODE_ID, MAX_COMMAND_LENGTH);
     private UnsafeBuffer command;
     private UnsafeBuffer answer;
+    private final KeptReply kept = new KeptReply();
     private UnsafeBuffer reply;
     private long correlationId;
 
@@ -107,14 +108,13 @@ public class ClientCodecBenchmark
     public int encodeReplies()
     {
         int at = ClientMessageEncoder.REPLY_HEAD_LENGTH;
+        kept.buffer = answer;
+        kept.length = length;
         for (int i = 0; i < count; i++)
         {
-            correlationId++;
-            encoder.putReply(
-                reply, at, correlationId, ReplyCode.COMMITTED, correlationId, correlationId, answer, 0, length);
-            at += ClientMessageEncoder.replyRecordLength(length);
+            at = encoder.putReplies(reply, at, ++correlationId, kept, 1);
         }
-        encoder.sealReply(reply, 0, at, 5);
+        encoder.sealReply(reply, 0, at, 0, 5);
         return at;
     }
 }

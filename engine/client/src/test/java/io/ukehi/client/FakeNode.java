@@ -47,6 +47,7 @@ import io.ukehi.internal.aeron.stream.MessageSeal;
 import io.ukehi.internal.bounded.BufferPool;
 import io.ukehi.internal.connection.MessageAssembler;
 import io.ukehi.internal.os.DirectBuffers;
+import io.ukehi.internal.protocol.Block;
 import io.ukehi.internal.protocol.CommandLength;
 import io.ukehi.internal.shm.DriverCounters;
 import java.nio.ByteOrder;
@@ -267,9 +268,9 @@ public final class FakeNode implements AutoCloseable
         final long correlationId, final ReplyCode code, final long index, final long token, final int length)
     {
         reply.wrapAndApplyHeader(buffer, 0, headerEncoder)
-            .groupId(groupId).clusterId(clusterId).clientId(clientId).leaderId(leaderId).reserved(0);
+            .groupId(groupId).clusterId(clusterId).clientId(clientId).leaderId(leaderId).padding(0);
         return new ReplyRecordEncoder().wrap(buffer, reply.limit())
-            .sequence(correlationId).index(index).token(token).length(length).code(code).limit();
+            .sequence(correlationId).index(index).token(token).length(length).code(code).more(0).limit();
     }
 
     void redirect()
@@ -362,7 +363,7 @@ public final class FakeNode implements AutoCloseable
             case CommandDecoder.TEMPLATE_ID ->
             {
                 command.wrapAndApplyHeader(message, offset, header);
-                onCommands(message, command.limit(), offset + length);
+                onCommands(message, command.limit(), offset + length - command.padding());
             }
             case AdminRequestDecoder.TEMPLATE_ID ->
                 onAdmin(new AdminRequestDecoder().wrapAndApplyHeader(message, offset, header));
@@ -400,10 +401,16 @@ public final class FakeNode implements AutoCloseable
         {
             final CommandRecordDecoder record = new CommandRecordDecoder().wrap(
                 message, at, CommandRecordDecoder.BLOCK_LENGTH, CommandRecordDecoder.SCHEMA_VERSION);
-            final int length = record.length() - 3 * Long.BYTES;
-            commands.add(record.sequence());
-            handler.onCommand(this, record.sequence(), message, record.limit(), length);
-            at = BitUtil.align(record.limit() + length, Long.BYTES);
+            final int end = record.limit() + record.length() - 3 * Long.BYTES;
+            at = record.limit() + Block.tableLength(record.more());
+            for (int place = 0; place <= record.more(); place++)
+            {
+                final int length = place == record.more() ? end - at :
+                    Block.lengthAt(message.byteArray(), message.addressOffset() + record.limit(), place);
+                commands.add(record.sequence() + place);
+                handler.onCommand(this, record.sequence() + place, message, at, length);
+                at += Block.roomOf(length);
+            }
         }
         if (at != to)
         {

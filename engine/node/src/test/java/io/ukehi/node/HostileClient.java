@@ -129,11 +129,13 @@ final class HostileClient implements AutoCloseable
 
     void command(final long name, final long session, final long sequence, final long firstUnanswered)
     {
-        command.wrapAndApplyHeader(buffer, 0, header).groupId(0).clusterId(Intruder.CLUSTER_ID).clientId(name);
+        command.wrapAndApplyHeader(buffer, 0, header).groupId(0).clusterId(Intruder.CLUSTER_ID).clientId(name)
+            .padding(0);
         final int at = command.limit();
         record.wrap(buffer, at)
             .length(3 * Long.BYTES + COMMAND_LENGTH)
             .kind(CommandKind.PLAIN)
+            .more(0)
             .sessionId(session)
             .sequence(sequence)
             .firstUnanswered(firstUnanswered);

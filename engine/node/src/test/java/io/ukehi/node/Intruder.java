@@ -168,7 +168,7 @@ final class Intruder implements AutoCloseable
                 .clusterId(clusterId).clientId(clientId).subscriptionId(1).position(1).credit(Long.MAX_VALUE)
                 .source(SourceKind.LOG).limit();
             default -> commands(buffer, new CommandEncoder().wrapAndApplyHeader(buffer, 0, header)
-                .groupId(groupId).clusterId(clusterId).clientId(clientId).limit());
+                .groupId(groupId).clusterId(clusterId).clientId(clientId).padding(0).limit());
         };
         buffer.checkLimit(length);
         seal.seal(buffer, 0, length);
@@ -181,7 +181,7 @@ final class Intruder implements AutoCloseable
         for (int i = 0; i <= random.nextInt(4); i++)
         {
             final int length = random.nextInt(1000);
-            new CommandRecordEncoder().wrap(buffer, at).length(24 + length).sequence(i + 1);
+            new CommandRecordEncoder().wrap(buffer, at).length(24 + length).more(0).sequence(i + 1);
             at = BitUtil.align(at + CommandRecordEncoder.BLOCK_LENGTH + length, Long.BYTES);
         }
         return at;

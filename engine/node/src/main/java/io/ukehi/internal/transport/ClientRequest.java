@@ -23,9 +23,8 @@ public final class ClientRequest
         STATUS,
 
         /**
-         * {@link #correlationId}, which is the command's number in its session, and the payload of the log entry in
-         * {@link #buffer}: the session's id, the command's number, the first unanswered number and the
-         * bytes that its {@link #kind} calls for. Also {@link #run} and {@link #handledCount}.
+         * {@link #correlationId}, which is the command's number in its session, and in {@link #buffer} the body that
+         * its {@link #kind} calls for. Also {@link #run} and {@link #handledCount}.
          */
         COMMAND,
 
@@ -71,10 +70,7 @@ public final class ClientRequest
     public long sessionId;
     /** The value of a CommandKind; not checked. */
     public int kind;
-    /**
-     * The payload of the command, and those that follow it in its message with the same kind and session, the next
-     * numbers, and the same first unanswered number.
-     */
+    /** The command, and those that follow it in its block. */
     public PayloadRun run;
     /** The number of commands that the handler's result concerns. It is 1 unless the handler has accepted more. */
     public int handledCount;

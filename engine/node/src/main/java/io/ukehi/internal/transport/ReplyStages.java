@@ -20,7 +20,7 @@ final class ReplyStages
         while (at < end)
         {
             record.wrap(buffer, at, ReplyRecordDecoder.BLOCK_LENGTH, ReplyRecordDecoder.SCHEMA_VERSION);
-            Stage.EGRESS.mark(record.index());
+            Stage.EGRESS.mark(record.index(), record.index() + record.more());
             at += ClientMessageEncoder.replyRecordLength(record.length());
         }
     }

@@ -16,6 +16,7 @@ import io.ukehi.codecs.client.SubscribeDecoder;
 import io.ukehi.internal.aeron.stream.DropReason;
 import io.ukehi.internal.aeron.stream.MessageSeal;
 import io.ukehi.internal.os.DirectBuffers;
+import io.ukehi.internal.protocol.Block;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -176,12 +177,14 @@ class ClientAdapterTest
     }
 
     @Test
-    void shouldPassACommandOnAsTheLogEntryWillHoldIt()
+    void shouldPassACommandOnWithItsIds()
     {
-        offer(bytes(messages.command(0x0102030405060708L, -9, new byte[]{'u', 'k', 'e'})));
-        final ByteBuffer expected = ByteBuffer.allocate(27).order(ByteOrder.LITTLE_ENDIAN);
-        expected.putLong(ClientMessages.SESSION_ID).putLong(-9).putLong(1).put(new byte[]{'u', 'k', 'e'});
-        assertArrayEquals(expected.array(), recorder.payload);
+        final int length = messages.command(0x0102030405060708L, -9, new byte[]{'u', 'k', 'e'});
+        final ClientRequest request = adapter.read(messages.buffer(), 0, length);
+        assertTrue(adapter.nextCommand());
+        assertEquals(List.of(ClientMessages.SESSION_ID, -9L, 1L),
+            List.of(request.run.senderId(), request.run.sequence(), request.run.firstUnanswered()));
+        assertEquals("uke", request.buffer.getStringWithoutLengthAscii(request.offset, request.length));
     }
 
     @Test
@@ -194,28 +197,10 @@ class ClientAdapterTest
         assertEquals(List.of("command 5 6", "command 5 7", "command 5 8"), recorder.heard);
     }
 
-    /** The offsets are those of a record's kind, session, sequence and first unanswered sequence. */
-    @ParameterizedTest
-    @ValueSource(ints = {4, 8, 16, 24})
-    void shouldEndARunAtACommandThatDiffers(final int fieldOffset)
-    {
-        final byte[] message = bytes(messages.commands(5, 6, new byte[5][8]));
-        assertEquals(List.of(5), runsOf(message, 5));
-        message[message.length - 3 * 40 + fieldOffset]++;
-        assertEquals(List.of(2, 1, 2), runsOf(sealed(message), 5));
-    }
-
-    @Test
-    void shouldEndARunBeforeACommandThatIsTooLong()
-    {
-        adapter.commands.maxCommandLength = 8;
-        assertEquals(List.of(2, 1), runsOf(bytes(messages.commands(5, 6, new byte[8], new byte[8], new byte[9])), 5));
-    }
-
     @Test
     void shouldOfferTheRestOfARunThatWasHandledInPart()
     {
-        assertEquals(List.of(5, 3, 1), runsOf(bytes(messages.commands(5, 6, new byte[5][8])), 2));
+        assertEquals(List.of(5, 3, 1), runsOf(bytes(messages.block(5, 6, 0, new byte[5][8])), 2));
         assertEquals(List.of("command 5 6", "command 5 8", "command 5 10"), recorder.heard);
     }
 
@@ -316,6 +301,40 @@ class ClientAdapterTest
             }
         }
         shouldDrop(DropReason.MALFORMED, bytes(messages.commands(5, 6)));
+    }
+
+    @Test
+    void shouldEndABlockBeforeACommandThatIsTooLongAndGoOnAfterIt()
+    {
+        adapter.commands.maxCommandLength = 10;
+        final int length = messages.block(5, 6, 24, new byte[3], new byte[0], new byte[11], new byte[10], new byte[1]);
+        assertEquals(List.of(2, 1, 2), runsOf(bytes(length), 5));
+        assertEquals(List.of("command 5 6", "command 5 8", "command 5 9"), recorder.heard);
+    }
+
+    @Test
+    void shouldDropABlockWhoseTableOrPaddingDoesNotFit()
+    {
+        final int table = ClientMessages.COMMANDS_OFFSET + CommandRecordDecoder.BLOCK_LENGTH;
+        final int more = ClientMessages.COMMANDS_OFFSET + CommandRecordDecoder.moreEncodingOffset();
+        final int padding = MessageHeaderDecoder.ENCODED_LENGTH + CommandDecoder.paddingEncodingOffset();
+        for (final int[] change : new int[][]{
+            {table, 17}, {table, -1}, {more, 9}, {more, -1}, {padding, 0}, {padding, 16}, {padding, 9999},
+            {padding + Short.BYTES, -1}})
+        {
+            final byte[] message = bytes(messages.block(5, 6, 8, new byte[8], new byte[8]));
+            new UnsafeBuffer(message).putShort(change[0], (short)change[1], ByteOrder.LITTLE_ENDIAN);
+            shouldDrop(DropReason.MALFORMED, sealed(message));
+        }
+        shouldDrop(DropReason.MALFORMED, bytes(messages.block(5, 6, 0, new byte[8], new byte[Block.MAX_LENGTH])));
+    }
+
+    @Test
+    void shouldTakeNoCommandOfABlockThatItsClientHasSpoiledSinceTheCheck()
+    {
+        adapter.read(messages.buffer(), 0, messages.block(5, 6, 0, new byte[8], new byte[8]));
+        messages.buffer().putShort(ClientMessages.COMMANDS_OFFSET + CommandRecordDecoder.BLOCK_LENGTH, (short)-1);
+        assertFalse(adapter.nextCommand());
     }
 
     @Test
@@ -463,7 +482,7 @@ class ClientAdapterTest
     {
         final ClientMessageEncoder encoder = new ClientMessageEncoder(CLUSTER_ID, GROUP_ID, 1, 100);
         final byte[] reply = new byte[ClientMessageEncoder.REPLY_HEAD_LENGTH];
-        encoder.sealReply(new UnsafeBuffer(reply), 0, reply.length, 5);
+        encoder.sealReply(new UnsafeBuffer(reply), 0, reply.length, 0, 5);
         shouldDrop(DropReason.UNKNOWN_TEMPLATE, reply);
     }
 }

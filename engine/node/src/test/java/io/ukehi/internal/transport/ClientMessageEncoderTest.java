@@ -71,11 +71,12 @@ class ClientMessageEncoderTest
         int at = from + ClientMessageEncoder.REPLY_HEAD_LENGTH;
         for (int length = 0; length < 10; length++)
         {
-            encoder.putReply(target, at, 6 + length, ReplyCode.COMMITTED, 77, 88, answer, 10 - length, length);
-            at += ClientMessageEncoder.replyRecordLength(length);
+            final KeptReply kept = new KeptReply().of(ReplyCode.COMMITTED, 77, 88, answer, 10 - length, length);
+            at = encoder.putReplies(target, at, 6 + length, kept, 1);
         }
-        encoder.sealReply(target, from, at - from, 5);
-        assertTrue(seal.isValid(target, from, at - from));
+        encoder.sealReply(target, from, at - from + 8, 8, 5);
+        assertTrue(seal.isValid(target, from, at - from + 8));
+        assertEquals(0, target.getLong(at), "padding");
 
         final ReplyDecoder reply = new ReplyDecoder().wrapAndApplyHeader(target, from, header);
         assertEquals(from + ClientMessageEncoder.REPLY_HEAD_LENGTH, reply.limit());

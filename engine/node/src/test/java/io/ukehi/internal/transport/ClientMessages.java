@@ -16,6 +16,7 @@ import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StatusRequestEncoder;
 import io.ukehi.codecs.client.SubscribeEncoder;
 import io.ukehi.internal.aeron.stream.MessageSeal;
+import io.ukehi.internal.protocol.Block;
 import java.nio.ByteOrder;
 import org.agrona.BitUtil;
 import org.agrona.ExpandableArrayBuffer;
@@ -123,19 +124,21 @@ final class ClientMessages
         return commands(clientId, correlationId, bytes);
     }
 
-    /** Commands with numbers that rise from the first one's. */
+    /** Commands with numbers that rise from the first one's, each in a block of its own. */
     int commands(final long clientId, final long firstCorrelationId, final byte[]... commands)
     {
         new CommandEncoder().wrapAndApplyHeader(buffer, 0, header)
             .groupId(groupId)
             .clusterId(clusterId)
-            .clientId(clientId);
+            .clientId(clientId)
+            .padding(0);
         int at = COMMANDS_OFFSET;
         for (int i = 0; i < commands.length; i++)
         {
             new CommandRecordEncoder().wrap(buffer, at)
                 .length(3 * Long.BYTES + commands[i].length)
                 .kind(CommandKind.PLAIN)
+                .more(0)
                 .sessionId(SESSION_ID)
                 .sequence(firstCorrelationId + i)
                 .firstUnanswered(1);
@@ -145,6 +148,28 @@ final class ClientMessages
             buffer.setMemory(end, at - end, (byte)0);
         }
         return seal(at);
+    }
+
+    /** As {@link #commands}, but in one block, and with a padding. */
+    int block(final long clientId, final long firstCorrelationId, final int padding, final byte[]... commands)
+    {
+        command(clientId, firstCorrelationId, new byte[0]);
+        final int table = COMMANDS_OFFSET + CommandRecordEncoder.BLOCK_LENGTH;
+        final int more = commands.length - 1;
+        int end = table + Block.tableLength(more);
+        buffer.setMemory(table, 2 * Block.MAX_LENGTH, (byte)0);
+        for (int i = 0; i <= more; i++)
+        {
+            if (i < more)
+            {
+                buffer.putShort(table + Short.BYTES * i, (short)commands[i].length, ByteOrder.LITTLE_ENDIAN);
+            }
+            buffer.putBytes(Block.roomOf(end), commands[i]);
+            end = Block.roomOf(end) + commands[i].length;
+        }
+        new CommandRecordEncoder().wrap(buffer, COMMANDS_OFFSET).length(3 * Long.BYTES + end - table).more(more);
+        new CommandEncoder().wrap(buffer, MessageHeaderEncoder.ENCODED_LENGTH).padding(padding);
+        return seal(Block.roomOf(end) + padding);
     }
 
     /** A query without bytes that must see all that is committed. */

@@ -26,7 +26,9 @@ import io.ukehi.internal.aeron.stream.AsyncPublication;
 import io.ukehi.internal.aeron.stream.MessageSeal;
 import io.ukehi.internal.bounded.BufferPool;
 import io.ukehi.internal.connection.MessageAssembler;
+import io.ukehi.internal.protocol.Block;
 import io.ukehi.internal.protocol.CommandLength;
+import io.ukehi.internal.raft.PayloadRun;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.BitUtil;
@@ -241,18 +243,23 @@ final class ClientProbe implements AutoCloseable, MessageAssembler.Receiver
     {
         assertEquals(clientId, decoder.clientId());
         int at = decoder.limit();
-        while (at < end)
+        while (at < end - decoder.padding())
         {
             final ReplyRecordDecoder record = new ReplyRecordDecoder().wrap(
                 buffer, at, ReplyRecordDecoder.BLOCK_LENGTH, ReplyRecordDecoder.SCHEMA_VERSION);
-            heard.add("reply " + record.sequence() + " " + record.code() + " index " + record.index() +
-                " token " + record.token() + " leader " + decoder.leaderId());
-            replyCount++;
-            reply = new byte[record.length()];
-            buffer.getBytes(record.limit(), reply);
-            at = BitUtil.align(record.limit() + reply.length, Long.BYTES);
+            final PayloadRun block = new PayloadRun(Block.MAX_COUNT);
+            assertTrue(block.ofBlock(buffer, record.limit(), record.length(), 0, record.more()));
+            for (int i = 0; i < block.count(); i++)
+            {
+                heard.add("reply " + (record.sequence() + i) + " " + record.code() + " index " + (record.index() + i) +
+                    " token " + (record.token() + i) + " leader " + decoder.leaderId());
+                replyCount++;
+                reply = new byte[block.length(i)];
+                buffer.getBytes(block.offset(i), reply);
+            }
+            at = BitUtil.align(record.limit() + record.length(), Long.BYTES);
         }
-        assertEquals(end, at);
+        assertEquals(end - decoder.padding(), at);
     }
 
     private void onRedirect(final RedirectDecoder decoder)

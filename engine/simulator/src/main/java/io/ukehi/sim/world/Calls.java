@@ -30,10 +30,9 @@ final class Calls
     }
 
     /** A client sends a command, for the first time or again. Its bytes are null if the client has withdrawn it. */
-    void onSent(final User user, final CommandRecordDecoder record, final byte[] command)
+    void onSent(final User user, final CommandRecordDecoder record, final long sequence, final byte[] command)
     {
         final long sessionId = record.sessionId();
-        final long sequence = record.sequence();
         firstUnanswered.put(sessionId, Math.max(firstUnanswered.get(sessionId), record.firstUnanswered()));
         checkHandled(user, record.firstUnanswered());
         final boolean isNamed = null != user.namedCalls;

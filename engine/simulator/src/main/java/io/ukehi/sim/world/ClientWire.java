@@ -13,6 +13,8 @@ import io.ukehi.codecs.client.ReplyRecordDecoder;
 import io.ukehi.codecs.client.SubscribeDecoder;
 import io.ukehi.codecs.client.SubscribeEncoder;
 import io.ukehi.internal.aeron.stream.MessageSeal;
+import io.ukehi.internal.protocol.Block;
+import io.ukehi.internal.raft.PayloadRun;
 import io.ukehi.internal.statemachine.SessionState;
 import io.ukehi.sim.SimRandom;
 import java.util.Arrays;
@@ -47,6 +49,7 @@ final class ClientWire
     private final boolean isShortOfCredit;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final CommandRecordDecoder record = new CommandRecordDecoder();
+    private final PayloadRun block = new PayloadRun(Block.MAX_COUNT);
     private final MessageSeal seal = new MessageSeal();
 
     ClientWire(final SimWorld world, final User user, final SimRandom random)
@@ -74,26 +77,35 @@ final class ClientWire
 
     private void onCommands(final UnsafeBuffer message)
     {
-        final int idsLength = CommandRecordDecoder.BLOCK_LENGTH - CommandRecordDecoder.sessionIdEncodingOffset();
-        sentClientId = new CommandDecoder().wrapAndApplyHeader(message, 0, header).clientId();
-        int at = HEADER_LENGTH + CommandDecoder.BLOCK_LENGTH;
-        while (at < message.capacity())
+        final int idsOffset = CommandRecordDecoder.sessionIdEncodingOffset();
+        final CommandDecoder head = new CommandDecoder().wrapAndApplyHeader(message, 0, header);
+        sentClientId = head.clientId();
+        for (int at = head.limit(); at < message.capacity() - head.padding();
+            at += idsOffset + Block.roomOf(record.length()))
         {
             record.wrap(message, at, CommandRecordDecoder.BLOCK_LENGTH, CommandRecordDecoder.SCHEMA_VERSION);
-            final byte[] command = Calls.bytes(message, record.limit(), record.length() - idsLength);
             sentSessionId = record.sessionId();
-            final int headLength = switch (record.kind())
+            user.check(block.ofBlock(message, at + idsOffset, record.length(),
+                CommandRecordDecoder.BLOCK_LENGTH - idsOffset, record.more()), "a client sends whole blocks");
+            for (int place = 0; place < block.count(); place++)
             {
-                case PLAIN, NEXT_NUMBER -> 0;
-                case KEYED -> 1 + (command[0] & 0xFF);
-                case NUMBERED -> Long.BYTES;
-                default -> command.length;
-            };
-            final boolean isWithdrawn = CommandKind.NUMBERED == record.kind() && 0 == message.getLong(record.limit());
-            world.calls().onSent(
-                user, record, isWithdrawn ? null : Arrays.copyOfRange(command, headLength, command.length));
-            at = BitUtil.align(record.limit() + command.length, Long.BYTES);
+                onCommand(record.sequence() + place, Calls.bytes(message, block.offset(place), block.length(place)));
+            }
         }
+    }
+
+    private void onCommand(final long sequence, final byte[] body)
+    {
+        final int headLength = switch (record.kind())
+        {
+            case PLAIN, NEXT_NUMBER -> 0;
+            case KEYED -> 1 + (body[0] & 0xFF);
+            case NUMBERED -> Long.BYTES;
+            default -> body.length;
+        };
+        final boolean isWithdrawn = CommandKind.NUMBERED == record.kind() && 0 == new UnsafeBuffer(body).getLong(0);
+        world.calls().onSent(
+            user, record, sequence, isWithdrawn ? null : Arrays.copyOfRange(body, headLength, body.length));
     }
 
     /** The sequence of the first command in a message with commands. */
@@ -108,13 +120,14 @@ final class ClientWire
     {
         final CommandRecordDecoder last = new CommandRecordDecoder();
         long sequence = 0;
-        final boolean hasCommands =
-            CommandDecoder.TEMPLATE_ID == new MessageHeaderDecoder().wrap(message, 0).templateId();
-        for (int at = HEADER_LENGTH + CommandDecoder.BLOCK_LENGTH; hasCommands && at < message.capacity();
+        final MessageHeaderDecoder type = new MessageHeaderDecoder().wrap(message, 0);
+        final int end = CommandDecoder.TEMPLATE_ID != type.templateId() ? 0 :
+            message.capacity() - new CommandDecoder().wrapAndApplyHeader(message, 0, type).padding();
+        for (int at = HEADER_LENGTH + CommandDecoder.BLOCK_LENGTH; at < end;
             at = BitUtil.align(at + CommandRecordDecoder.sessionIdEncodingOffset() + last.length(), Long.BYTES))
         {
             last.wrap(message, at, CommandRecordDecoder.BLOCK_LENGTH, CommandRecordDecoder.SCHEMA_VERSION);
-            sequence = last.sequence();
+            sequence = last.sequence() + last.more();
         }
         return sequence;
     }

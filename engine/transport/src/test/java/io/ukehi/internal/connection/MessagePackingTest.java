@@ -1,12 +1,10 @@
 package io.ukehi.internal.connection;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.internal.bounded.BufferPool;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,15 +24,15 @@ class MessagePackingTest
         {
             length += recordLength;
         }
-        return length;
+        return length + packing.paddingOf(length);
     }
 
     @ParameterizedTest
     @CsvSource(textBlock = """
-        1376,  131072, 96,   9632,  seven full datagrams
-        1376,  131072, 512,  16416, no datagram ends with a record
-        8160,  131072, 2305, 6947,  long records share only one datagram
-        1376,  131072, 2000, 16032, short records that are longer than a datagram
+        1376,  131072, 96,   16512, twelve full datagrams
+        1376,  131072, 2104, 15136, the padding ends with the datagram
+        8160,  131072, 2312, 6968,  long bodies share only one datagram
+        1376,  131072, 2000, 16512, short bodies that are longer than a datagram
         1376,  131072, 3000, 3032,  a long record that is longer than a datagram
         1376,  8192,   96,   1376,  a stream that has not grown
         65472, 131072, 96,   16640, datagrams that are longer than a short message
@@ -47,13 +45,12 @@ class MessagePackingTest
         assertEquals(expected, packedLength(recordLength), what);
     }
 
-    @Test
-    void shouldCountADatagramAsFullWhenAeronPadsItToItsEnd()
+    @ParameterizedTest
+    @ValueSource(ints = {72, PAYLOAD + 8, 7 * PAYLOAD - 8, 12 * PAYLOAD, 12 * PAYLOAD + 8})
+    void shouldNotPadAMessageThatIsNotFullOrHasALongBody(final int length)
     {
         packing.fit(PAYLOAD, GROWN);
-        assertTrue(packing.takes(7 * PAYLOAD - 32, 8));
-        assertFalse(packing.takes(7 * PAYLOAD - 31, 8));
-        assertTrue(packing.takes(7 * PAYLOAD + 1, 8));
+        assertEquals(0, packing.paddingOf(length));
     }
 
     @ParameterizedTest
@@ -64,7 +61,7 @@ class MessagePackingTest
         final BufferPool pool = new BufferPool(Long.MAX_VALUE);
         final MessageAssembler assembler = new MessageAssembler(arrivals, image -> true, pool, GROWN, Long.MAX_VALUE);
         packing.fit(payload, GROWN);
-        for (int recordLength = 8; recordLength <= 2304; recordLength += 31)
+        for (int recordLength = 8; recordLength <= 2304; recordLength += 24)
         {
             final int length = packedLength(recordLength);
             for (int at = 0; at < length; at += payload)

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-/** The kind of a command, and the bytes that come before the user's bytes in its record. May be reused. */
+/** The kind of a command, and the bytes that come before the user's bytes in its body. May be reused. */
 public final class CommandHead
 {
     /** Of a command with neither key nor number. It must not be changed. */

@@ -52,7 +52,7 @@ class ResponseAdapterTest implements ResponseHandler
     void encodeReply()
     {
         new ReplyEncoder().wrapAndApplyHeader(buffer, AT, header)
-            .groupId(3).clusterId(7).clientId(99).leaderId(2).reserved(0);
+            .groupId(3).clusterId(7).clientId(99).leaderId(2).padding(0);
         length = MessageHeaderEncoder.ENCODED_LENGTH + ReplyEncoder.BLOCK_LENGTH;
         putRecord("hello");
         seal();
@@ -61,7 +61,7 @@ class ResponseAdapterTest implements ResponseHandler
     private void putRecord(final String text)
     {
         final ReplyRecordEncoder record = new ReplyRecordEncoder().wrap(buffer, AT + length)
-            .sequence(1234).index(5).token(6).length(text.length()).code(ReplyCode.COMMITTED);
+            .sequence(1234).index(5).token(6).length(text.length()).code(ReplyCode.COMMITTED).more(0);
         buffer.putStringWithoutLengthAscii(record.limit(), text);
         length += BitUtil.align(ReplyRecordEncoder.BLOCK_LENGTH + text.length(), Long.BYTES);
     }

@@ -2,19 +2,19 @@ package io.ukehi.internal.client.session;
 
 import io.ukehi.codecs.client.CommandKind;
 import io.ukehi.codecs.client.CommandRecordDecoder;
+import io.ukehi.internal.client.link.CommandMessage;
 import io.ukehi.internal.client.link.RequestPublisher;
+import io.ukehi.internal.client.link.SentBlock;
 import io.ukehi.internal.connection.MessagePacking;
-import io.ukehi.internal.os.DirectBuffers;
 import io.ukehi.once.RequestKey;
-import org.agrona.BitUtil;
+import java.util.List;
+import java.util.Random;
+import java.util.TreeMap;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-
-import java.util.Random;
-import java.util.TreeMap;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -27,7 +27,9 @@ class CommandWindowTest
 {
     private static final long SESSION = 5;
     private static final UnsafeBuffer BYTES = new UnsafeBuffer(new byte[300_000]);
-    private static final int RECORD_LENGTH = CommandWindow.recordLength(8);
+    private static final int ONE = CommandRecordDecoder.BLOCK_LENGTH + 8;
+
+    private final CommandMessage message = new CommandMessage();
 
     private static void add(final CommandWindow window, final int count)
     {
@@ -44,6 +46,70 @@ class CommandWindowTest
         return packing;
     }
 
+    private static MessagePacking grown()
+    {
+        final MessagePacking packing = new MessagePacking();
+        packing.fit(1376, 1 << 20);
+        return packing;
+    }
+
+    private List<SentBlock> take(final CommandWindow window, final MessagePacking packing)
+    {
+        window.take(message, packing);
+        return SentBlock.of(message);
+    }
+
+    @Test
+    void shouldFormABlockOfEachKindAndSendRequestsAndLongCommandsAlone()
+    {
+        final CommandWindow window = new CommandWindow(2048, 1_000_000);
+        final RequestKey key = RequestKey.of(new byte[]{7});
+        for (final CommandHead head : List.of(CommandHead.PLAIN, CommandHead.of(key), CommandHead.of(3),
+            CommandHead.NEXT_NUMBER, CommandHead.settling(key, null), CommandHead.removing("a")))
+        {
+            window.add(SESSION, head, BYTES, 0, 0);
+            window.add(SESSION, head, BYTES, 0, 0);
+        }
+        assertEquals("[PLAIN 1+2, KEYED 3+2, NUMBERED 5+2, NEXT_NUMBER 7+2, SETTLE 9+1, SETTLE 10+1, " +
+            "REMOVE_SENDER 11+1, REMOVE_SENDER 12+1]", take(window, grown()).toString());
+        for (final int length : new int[]{1, 2304, 2305, 1})
+        {
+            window.add(SESSION, CommandHead.PLAIN, BYTES, 0, length);
+        }
+        add(window, 1024);
+        assertEquals("[PLAIN 13+2]", take(window, grown()).toString());
+        assertEquals("[PLAIN 15+1, PLAIN 16+1024, PLAIN 1040+1]", take(window, grown()).toString());
+    }
+
+    @Test
+    void shouldPadOnlyAFullMessageToWholeDatagrams()
+    {
+        final CommandWindow window = new CommandWindow(64, 1_000_000);
+        for (int i = 0; i < 20; i++)
+        {
+            window.add(SESSION, CommandHead.PLAIN, BYTES, 0, 999);
+        }
+        assertEquals("[PLAIN 1+16]", take(window, grown()).toString());
+        assertEquals(12 * 1376, message.length());
+        assertEquals("[PLAIN 17+4]", take(window, grown()).toString());
+        assertEquals(RequestPublisher.COMMANDS_OFFSET + ONE + 4 * 1000, message.length());
+    }
+
+    @Test
+    void shouldSendWithdrawnKeysAsTheNumberZeroInTheNextSession()
+    {
+        final CommandWindow window = new CommandWindow(8, 1_000_000);
+        window.add(SESSION, CommandHead.of(RequestKey.of(new byte[]{7})), BYTES, 0, 0);
+        window.add(SESSION, CommandHead.of(RequestKey.of(new byte[]{8})), BYTES, 0, 9);
+        take(window, grown());
+        window.withdrawKeys();
+        window.moveTo(SESSION + 1);
+        final SentBlock block = take(window, grown()).getFirst();
+        assertEquals("NUMBERED 1+2", block.toString());
+        assertEquals(SESSION + 1, block.sessionId());
+        assertArrayEquals(new byte[][]{new byte[8], new byte[11]}, block.bodies().toArray());
+    }
+
     @Test
     void shouldWriteOnlyTheLatestKeyOrNumberWhenAHeadIsReused()
     {
@@ -54,15 +120,13 @@ class CommandWindowTest
         assertEquals(0, head.number());
     }
 
-    private static void assertWritten(final CommandHead head, final CommandKind kind, final byte[] bytes)
+    private void assertWritten(final CommandHead head, final CommandKind kind, final byte[] bytes)
     {
         final CommandWindow window = new CommandWindow(8, 1_000_000);
         window.add(SESSION, head, BYTES, 0, 0);
-        final CommandRecordDecoder record = new CommandRecordDecoder().wrap(
-            window.buffer(), window.offset(1), CommandRecordDecoder.BLOCK_LENGTH, CommandRecordDecoder.SCHEMA_VERSION);
-        assertEquals(kind, record.kind());
-        assertArrayEquals(
-            bytes, DirectBuffers.copyOf(window.buffer(), record.limit(), record.length() - 3 * Long.BYTES));
+        final SentBlock block = take(window, grown()).getFirst();
+        assertEquals(kind, block.kind());
+        assertArrayEquals(bytes, block.bodies().getFirst());
     }
 
     @Test
@@ -73,8 +137,7 @@ class CommandWindowTest
         for (int i = 1; i <= 4; i++)
         {
             assertEquals(i, window.due());
-            // There is room for one record.
-            assertEquals(RECORD_LENGTH, window.take(i, upTo(2 * RECORD_LENGTH - 1)));
+            assertEquals("[PLAIN " + i + "+1]", take(window, upTo(ONE + 15)).toString());
         }
         assertEquals(0, window.due());
         window.backTo(3);
@@ -82,9 +145,9 @@ class CommandWindowTest
         assertTrue(window.remove(2));
         window.rewind();
         assertEquals(1, window.due());
-        assertEquals(RECORD_LENGTH, window.take(1, upTo(1000)), "the next one is answered");
+        assertEquals("[PLAIN 1+1]", take(window, upTo(1000)).toString(), "the next one is answered");
         assertEquals(3, window.due());
-        assertEquals(2 * RECORD_LENGTH, window.take(3, upTo(2 * RECORD_LENGTH)));
+        assertEquals("[PLAIN 3+2]", take(window, upTo(ONE + 16)).toString());
         window.backTo(4);
         assertTrue(window.remove(4));
         assertEquals(0, window.due());
@@ -174,7 +237,9 @@ class CommandWindowTest
                 final TreeMap<Long, byte[]> sent = new TreeMap<>();
                 for (long first = window.due(); 0 != first; first = window.due())
                 {
-                    decode(window, first, window.take(first, upTo(1400)), sent);
+                    decode(window, take(window, upTo(1400)), sent);
+                    assertTrue(message.length() <= RequestPublisher.COMMANDS_OFFSET + 1400 || sent.lastKey() == first,
+                        "only a single command may be longer");
                 }
                 assertEquals(model.keySet(), sent.keySet());
                 model.forEach((sequence, command) -> assertArrayEquals(command, sent.get(sequence)));
@@ -182,30 +247,17 @@ class CommandWindowTest
         }
     }
 
-    /** Reads records as a node does. */
     private static void decode(
-        final CommandWindow window, final long first, final int length, final TreeMap<Long, byte[]> commands)
+        final CommandWindow window, final List<SentBlock> blocks, final TreeMap<Long, byte[]> commands)
     {
-        final CommandRecordDecoder record = new CommandRecordDecoder();
-        final int begin = window.offset(first);
-        int at = begin;
-        while (at < begin + length)
+        for (final SentBlock block : blocks)
         {
-            record.wrap(
-                window.buffer(), at, CommandRecordDecoder.BLOCK_LENGTH, CommandRecordDecoder.SCHEMA_VERSION);
-            assertEquals(SESSION, record.sessionId());
-            assertEquals(window.firstUnanswered(), record.firstUnanswered());
-            final byte[] command = new byte[record.length() - 3 * Long.BYTES];
-            final int end = at + CommandRecordDecoder.BLOCK_LENGTH + command.length;
-            window.buffer().getBytes(end - command.length, command);
-            assertNull(commands.put(record.sequence(), command));
-            at = BitUtil.align(end, Long.BYTES);
-            for (int i = end; i < at; i++)
+            assertEquals(SESSION, block.sessionId());
+            assertEquals(window.firstUnanswered(), block.firstUnanswered());
+            for (int i = 0; i < block.bodies().size(); i++)
             {
-                assertEquals(0, window.buffer().getByte(i), "padding");
+                assertNull(commands.put(block.sequence() + i, block.bodies().get(i)));
             }
         }
-        assertEquals(begin + length, at);
-        assertTrue(length <= 1400 || commands.lastKey() == first, "only a single command may be longer");
     }
 }
