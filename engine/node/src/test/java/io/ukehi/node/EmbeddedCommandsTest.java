@@ -1,6 +1,5 @@
 package io.ukehi.node;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -9,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.codecs.entry.CommandEntryDecoder;
+import io.ukehi.internal.raft.PayloadRun;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -52,28 +51,30 @@ class EmbeddedCommandsTest
         ends.computeIfAbsent(correlationId, key -> new ArrayList<>()).add(outcome);
     }
 
-    private boolean commitAll(
-        final long correlationId, final DirectBuffer payload, final int offset, final int length)
+    private int commitAll(final PayloadRun run)
     {
-        commands.onEnded(correlationId, CommandOutcome.COMMITTED, 9, 10, payload, offset + 16, length - 16);
-        return true;
+        for (int i = 0; i < run.count(); i++)
+        {
+            commands.onEnded(
+                run.sequence() + i, CommandOutcome.COMMITTED, 9, 10, run.buffer(), run.offset(i), run.length(i));
+        }
+        return run.count();
     }
 
     @Test
     void shouldEndAFutureAtTheCloseWhenAnErrorHasKeptItFromItsResult()
     {
         final CompletableFuture<CommandResult> future = commands.submit(command, 0, 1);
-        commands.poll((correlationId, payload, offset, length) -> true, 1);
+        commands.poll(PayloadRun::count, 1);
         assertThrows(OutOfMemoryError.class,
             () -> commands.onEnded(1, CommandOutcome.COMMITTED, 9, 10, command, 0, Integer.MAX_VALUE));
         commands.close();
         assertEquals(CommandOutcome.UNKNOWN, future.getNow(null).outcome());
     }
 
-    private static boolean refuseAll(
-        final long correlationId, final DirectBuffer payload, final int offset, final int length)
+    private static int refuseAll(final PayloadRun run)
     {
-        return false;
+        return 0;
     }
 
     @Test
@@ -99,14 +100,12 @@ class EmbeddedCommandsTest
         command.putBytes(3, "hello".getBytes());
         final long id = commands.offer(command, 3, 5);
         assertTrue(id > 0);
-        assertEquals(1, commands.poll((correlationId, payload, offset, length) ->
+        assertEquals(1, commands.poll(run ->
         {
-            assertEquals(id, correlationId);
-            assertEquals(CommandEntryDecoder.BLOCK_LENGTH + 5, length);
-            assertEquals(SESSION, payload.getLong(offset, LITTLE_ENDIAN));
-            assertEquals(id, payload.getLong(offset + 8, LITTLE_ENDIAN));
-            assertEquals("hello", payload.getStringWithoutLengthAscii(offset + 16, 5));
-            return true;
+            assertEquals(id, run.sequence());
+            assertEquals(SESSION, run.senderId());
+            assertEquals("hello", run.buffer().getStringWithoutLengthAscii(run.offset(0), run.length(0)));
+            return 1;
         }, 10));
         assertEquals(Map.of(), ends);
     }
@@ -135,10 +134,10 @@ class EmbeddedCommandsTest
             {
                 final long id = commands.offer(command, 0, 1);
                 final CompletableFuture<CommandResult> future = commands.submit(command, 0, 1);
-                commands.poll((correlationId, payload, offset, length) ->
+                commands.poll(run ->
                 {
-                    commands.onEnded(correlationId, outcome);
-                    return true;
+                    commands.onEnded(run.sequence(), outcome);
+                    return 1;
                 }, 10);
                 assertEquals(List.of(outcome), ends.get(id));
                 assertEquals(outcome, future.get().outcome());
@@ -205,6 +204,46 @@ class EmbeddedCommandsTest
     }
 
     @Test
+    void shouldEndABlockAtAGapInTheIdsALongCommandAndOneThatIsGivenUp()
+    {
+        final EmbeddedCommands some =
+            new EmbeddedCommands(SESSION, 1 << 20, 4000, this::onEnd, newFutures, errors::add);
+        final UnsafeBuffer bytes = new UnsafeBuffer(new byte[4001]);
+        for (final int length : new int[]{3, 0, 2304, 2305, 1, 1, 4001, 1})
+        {
+            some.offer(bytes, 0, length);
+        }
+        some.submit(bytes, 0, 1);
+        some.submit(bytes, 0, 1).cancel(false);
+        LongStream.range(0, 1030).forEach(i -> some.offer(bytes, 0, 1));
+        final List<String> blocks = new ArrayList<>();
+        some.poll(run ->
+        {
+            blocks.add(run.sequence() + "+" + run.count());
+            return run.count();
+        }, 2000);
+        assertEquals(List.of("1+3", "4+1", "5+2", "8+2", "11+1024", "1035+6"), blocks);
+        some.free();
+    }
+
+    @Test
+    void shouldPutZerosBetweenTheBodiesOfABlock()
+    {
+        command.setMemory(0, MAX_LENGTH, (byte)1);
+        commands.offer(command, 0, 16);
+        commands.poll(PayloadRun::count, 10);
+        commands.offer(command, 0, 3);
+        commands.offer(command, 0, 1);
+        final byte[] bodies = new byte[9];
+        commands.poll(run ->
+        {
+            run.buffer().getBytes(run.offset(0), bodies);
+            return run.count();
+        }, 10);
+        assertArrayEquals(new byte[]{1, 1, 1, 0, 0, 0, 0, 0, 1}, bodies);
+    }
+
+    @Test
     void shouldKeepTheOrderWhenOneHasToWait()
     {
         final List<Long> offered = new ArrayList<>();
@@ -216,14 +255,11 @@ class EmbeddedCommandsTest
         final Random random = new Random(1);
         while (seen.size() < 10)
         {
-            commands.poll((correlationId, payload, offset, length) ->
+            commands.poll(run ->
             {
-                final boolean isTaken = random.nextBoolean();
-                if (isTaken)
-                {
-                    seen.add(correlationId);
-                }
-                return isTaken;
+                final int count = random.nextInt(run.count() + 1);
+                LongStream.range(run.sequence(), run.sequence() + count).forEach(seen::add);
+                return count;
             }, 3);
         }
         assertEquals(offered, seen);
@@ -241,7 +277,7 @@ class EmbeddedCommandsTest
             for (int i = 0; i < before; i++)
             {
                 some.offer(command, 0, 77);
-                while (0 == some.poll((correlationId, payload, offset, length) -> true, 1))
+                while (0 == some.poll(PayloadRun::count, 1))
                 {
                     // The queue's end is passed over by a poll of its own.
                     Thread.onSpinWait();
@@ -268,14 +304,10 @@ class EmbeddedCommandsTest
         final RuntimeException thrown = new RuntimeException("disk");
         final long id = commands.offer(command, 0, 1);
         final CompletableFuture<CommandResult> future = commands.submit(command, 0, 1);
-        for (int i = 0; i < 2; i++)
+        assertSame(thrown, assertThrows(RuntimeException.class, () -> commands.poll(run ->
         {
-            assertSame(thrown, assertThrows(RuntimeException.class, () -> commands.poll(
-                (correlationId, payload, offset, length) ->
-                {
-                    throw thrown;
-                }, 10)));
-        }
+            throw thrown;
+        }, 10)));
         commands.close();
         assertEquals(Map.of(id, List.of(CommandOutcome.UNKNOWN)), ends);
         assertEquals(CommandOutcome.UNKNOWN, future.get().outcome());
@@ -291,10 +323,10 @@ class EmbeddedCommandsTest
             }, newFutures, errors::add);
         some.offer(command, 0, 1);
         some.offer(command, 0, 1);
-        assertEquals(2, some.poll((correlationId, payload, offset, length) ->
+        assertEquals(2, some.poll(run ->
         {
-            some.onEnded(correlationId, CommandOutcome.COMMITTED, 1, 1, payload, offset, 0);
-            return true;
+            some.onEnded(run.sequence(), CommandOutcome.COMMITTED, 1, 1, command, 0, 0);
+            return 1;
         }, 10));
         some.offer(command, 0, 1);
         some.close();
@@ -305,7 +337,7 @@ class EmbeddedCommandsTest
     @Test
     void shouldEndEachCommandOnceWhenThreadsOfferWhileItCloses() throws Exception
     {
-        for (int run = 0; run < 10; run++)
+        for (int round = 0; round < 10; round++)
         {
             ends.clear();
             final EmbeddedCommands some =
@@ -322,10 +354,10 @@ class EmbeddedCommandsTest
             }
             for (int i = 0; i < 20_000 || offered.size() < 100 || futures.size() < 20; i++)
             {
-                some.poll((correlationId, payload, offset, length) ->
+                some.poll(run ->
                 {
-                    some.onEnded(correlationId, CommandOutcome.COMMITTED, 1, 1, payload, offset, 0);
-                    return true;
+                    some.onEnded(run.sequence(), CommandOutcome.COMMITTED, 1, 1, command, 0, 0);
+                    return 1;
                 }, 5);
             }
             some.close();

@@ -3,7 +3,6 @@ package io.ukehi.internal.replica;
 import io.ukehi.fencing.FencingToken;
 import io.ukehi.internal.checks.CheckPolicy;
 import io.ukehi.internal.raft.Configuration;
-import org.agrona.BitUtil;
 
 /**
  * Limits of a replica.
@@ -23,10 +22,13 @@ public record ReplicaLimits(
     int readQueueLength, long pendingLength, int timerLimit, CheckPolicy checks)
 {
     /** Entries applied in one cycle. */
-    public static final int APPLY_LIMIT_DEFAULT = 1024;
+    public static final int APPLY_LIMIT_DEFAULT = 16 * 1024;
+
+    /** Queries answered in one cycle, unless fewer entries are applied. */
+    static final int MAX_ANSWERS = 1024;
 
     /** Default of the maximum number of commands in flight. */
-    public static final int PENDING_LIMIT_DEFAULT = 64 * 1024;
+    public static final int PENDING_LIMIT_DEFAULT = 256 * 1024;
 
     /** Default of the maximum bytes of commands in flight. */
     public static final int PENDING_LENGTH_DEFAULT = 64 * 1024 * 1024;
@@ -92,6 +94,6 @@ public record ReplicaLimits(
     /** Bytes of heap for the table of so many commands in flight. */
     public static long pendingHeapLength(final int pendingLimit)
     {
-        return (long)PendingProposals.SLOT_LENGTH * BitUtil.findNextPositivePowerOfTwo(pendingLimit);
+        return (long)PendingProposals.SLOT_LENGTH * PendingProposals.slotsFor(pendingLimit);
     }
 }

@@ -40,6 +40,24 @@ class PendingProposalsTest
     }
 
     @Test
+    void shouldTakeAQuarterOfTheDefaultLimitAsRunsAndAllOfItInBlocks()
+    {
+        final int limit = ReplicaLimits.PENDING_LIMIT_DEFAULT;
+        assertEquals(ReplicaLimits.pendingHeapLength(limit / 4), ReplicaLimits.pendingHeapLength(limit));
+        for (final int count : new int[]{1, 4, 256})
+        {
+            final PendingProposals many = new PendingProposals(limit, Long.MAX_VALUE);
+            while (many.hasRoom(count, 8))
+            {
+                many.add(1 + many.size(), 2, SESSION, 1, count, 8);
+            }
+            many.putAside();
+            assertEquals(1 == count ? limit / 4 : limit, many.size());
+            assertFalse(many.hasRoom(1, 8));
+        }
+    }
+
+    @Test
     void shouldKnowItsOwnWhenTheyAreApplied()
     {
         add(5, 2);
