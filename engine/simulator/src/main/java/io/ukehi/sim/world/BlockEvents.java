@@ -2,6 +2,7 @@ package io.ukehi.sim.world;
 
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.statemachine.CommandLayout;
+import io.ukehi.internal.statemachine.Sessions;
 import io.ukehi.sim.FaultKind;
 import java.util.EnumMap;
 import java.util.HashSet;
@@ -33,7 +34,7 @@ final class BlockEvents
     /** The log of a node has an entry. Its leader's log has it first. */
     void onEntry(final SimNode node, final long digest, final EntryCursor entry)
     {
-        if (!CommandLayout.hasCommand(entry.type()) || !commands.add(digest))
+        if (!CommandLayout.hasCommand(entry.type()) || Sessions.isRelease(entry) || !commands.add(digest))
         {
             return;
         }
