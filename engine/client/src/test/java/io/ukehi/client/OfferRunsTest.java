@@ -17,7 +17,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 @Timeout(30)
 class OfferRunsTest extends FakeClusterTest
 {
-    /** A record has 48 bytes, so 28 of them fit into a datagram. */
+    /** A command takes 18 bytes, so 72 of them fit into a datagram. */
     @ParameterizedTest
     @CsvSource({"1m, true", "64k, false"})
     void shouldFillSeveralDatagramsOnlyWhenTheStreamTakesThat(final String termLength, final boolean areLong)
@@ -25,11 +25,11 @@ class OfferRunsTest extends FakeClusterTest
         final FakeNode leader = cluster.node(2);
         final UkehiClient client = cluster.connect(cluster.context().endpoints(
             cluster.endpoint(2).replace("=", "=aeron:udp?term-length=" + termLength + "|endpoint=")));
-        for (int i = 0; i < 100; i++)
+        for (int i = 0; i < 300; i++)
         {
             assertTrue(offer(client) > 0);
         }
-        cluster.await(client, ends, "all replies", () -> 100 == ends.size());
+        cluster.await(client, ends, "all replies", () -> 300 == ends.size());
         assertEquals(areLong, leader.commandMessageCount < 4);
     }
 

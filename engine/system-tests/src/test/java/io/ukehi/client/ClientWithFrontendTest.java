@@ -41,7 +41,6 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(30)
 class ClientWithFrontendTest implements IdleStrategy
 {
-    private static final int IDS_LENGTH = 24;
 
     private final Ends ends = new Ends();
     private final Member[] members = new Member[3];
@@ -86,8 +85,8 @@ class ClientWithFrontendTest implements IdleStrategy
             }
             if (null == answer)
             {
-                final byte[] reply = new byte[command.length - IDS_LENGTH];
-                command.buffer.getBytes(command.offset + IDS_LENGTH, reply);
+                final byte[] reply = new byte[command.length];
+                command.buffer.getBytes(command.offset, reply);
                 commit(command.clientId, command.correlationId, 40 + command.correlationId, 9, reply);
             }
             return answer;

@@ -218,7 +218,8 @@ class NodeContextTest
             "ukehi.durability = 'SOMETIMES': must be one of ASYNC, BATCH, EVERY",
             "ukehi.session.limit = 0: must be a whole number, 1 to 65536",
             "ukehi.member.id = 9: must be one of those in ukehi.members (" + MEMBERS + ")",
-            "ukehi.segment.length = 5000: must be a multiple of 4096, 1056768 or more, to hold the longest command",
+            "ukehi.segment.length = 5000: must be a multiple of 4096, 1056768 or more, to hold the longest command, " +
+            "or a block of short ones",
             "stateMachine = null: must be set by the program"), problems);
         final String message = assertThrows(ConfigurationException.class, () -> context().conclude()).getMessage();
         assertTrue(message.contains("ukehi.members") && message.contains("stateMachine"), message);

@@ -61,6 +61,7 @@ final class ClientFrontendHarness implements AutoCloseable
         /** Null if commands are accepted. */
         ReplyCode result;
         int laterCount;
+        long laterFrom;
         RuntimeException thrown;
 
         @Override
@@ -70,7 +71,7 @@ final class ClientFrontendHarness implements AutoCloseable
             {
                 throw thrown;
             }
-            if (laterCount > 0)
+            if (laterCount > 0 && command.correlationId >= laterFrom)
             {
                 laterCount--;
                 return COMMAND_LATER;

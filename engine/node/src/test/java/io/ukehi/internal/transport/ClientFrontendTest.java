@@ -16,7 +16,6 @@ import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.internal.aeron.stream.DropReason;
 import io.ukehi.internal.assertion.Invariant;
-import java.util.Arrays;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
@@ -179,11 +178,7 @@ class ClientFrontendTest extends FrontendTest
             final byte[] command = bytes(length);
             probe.command(id, command);
             harness.await(() -> harness.handler.commands.contains("5 " + id));
-            final byte[] payload = harness.handler.payload;
-            final UnsafeBuffer ids = new UnsafeBuffer(payload);
-            assertEquals(ClientMessages.SESSION_ID, ids.getLong(0));
-            assertEquals(id, ids.getLong(8));
-            assertArrayEquals(command, Arrays.copyOfRange(payload, 24, payload.length));
+            assertArrayEquals(command, harness.handler.payload);
 
             final byte[] answer = bytes(Math.min(length, 20_000));
             assertTrue(reply(probe, id, answer));
@@ -219,7 +214,18 @@ class ClientFrontendTest extends FrontendTest
         harness.handler.laterCount = 3;
         harness.await(() -> harness.handler.commands.size() >= 2);
         assertEquals(List.of("5 1", "5 2"), harness.handler.commands);
-        assertEquals(24 + length, harness.handler.payload.length);
+        assertEquals(length, harness.handler.payload.length);
+    }
+
+    @Test
+    void shouldGoOnInTheMiddleOfABlockThatHasWaited()
+    {
+        final ClientProbe probe = harness.connected(5, true);
+        harness.handler.laterFrom = 3;
+        harness.handler.laterCount = 5;
+        probe.send(probe.messages.block(5, 1, 0, new byte[4][3]));
+        harness.await(() -> harness.handler.commands.contains("5 4"));
+        assertEquals(List.of("5 1", "5 2", "5 3", "5 4"), harness.handler.commands);
     }
 
     @Test

@@ -33,7 +33,7 @@ final class PeerMessageSamples
         1, 2, APPEND, 4, 5, 6, 7, 8, 9, REPAIR_REPLY, SNAPSHOT_OFFER, SNAPSHOT_CHUNK, 13, 14, 16, 17};
     private static final int INTRODUCTION = 15;
     /** Length of what an append's checksum covers. */
-    static final int APPEND_COVERED = 96;
+    static final int APPEND_COVERED = 92;
     /** Length of what a repair's checksum covers. */
     static final int REPAIR_COVERED = 80;
     /** Length of what the checksum of a snapshot's offer or chunk covers. */
