@@ -3,11 +3,11 @@ package io.ukehi.internal.log;
 import io.ukehi.internal.os.DirectBuffers;
 import io.ukehi.internal.raft.Blocks;
 import io.ukehi.internal.raft.EntryType;
+import io.ukehi.internal.raft.PayloadRun;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.log.Durability;
 import io.ukehi.log.StorageException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 
@@ -39,6 +39,12 @@ final class PowerCutWorker
         final byte[] payload = new byte[random.nextInt(600)];
         random.nextBytes(payload);
         return payload;
+    }
+
+    private static PayloadRun block(final long index, final int count)
+    {
+        return Blocks.of(EntryType.COMMAND, 1, index, 0,
+            LongStream.range(index, index + count).mapToObj(PowerCutWorker::payload).toList());
     }
 
     /** Fails unless a log has all entries that were told to be durable, and each entry as it was written. */
@@ -76,6 +82,8 @@ final class PowerCutWorker
             final SegmentedLog log = SegmentedLog.open(storage,
                 config().isMapped(Boolean.parseBoolean(args[1])).durability(Durability.valueOf(args[2])),
                 System::nanoTime);
+            // The test begins to count with the first line, so the classes must be loaded by then.
+            block(1, 2);
             System.out.println("term " + hardState.term());
             System.out.println("durable " + log.durableIndex());
             append(log, hardState.term());
@@ -100,9 +108,7 @@ final class PowerCutWorker
             for (int i = random.nextInt(12); i >= 0; i--)
             {
                 final long index = log.lastIndex() + 1;
-                final List<byte[]> bodies = LongStream.range(index, index + Math.max(1, random.nextInt(-3, 7)))
-                    .mapToObj(PowerCutWorker::payload).toList();
-                log.append(EntryType.COMMAND, term, index, index, Blocks.of(EntryType.COMMAND, 1, index, 0, bodies));
+                log.append(EntryType.COMMAND, term, index, index, block(index, Math.max(1, random.nextInt(-3, 7))));
             }
             log.flush();
             log.flusher().doWork();
