@@ -224,9 +224,10 @@ final class NodeBudget
     private long fixedHeapLength()
     {
         final long slowAnswers = context.maxReplyLength();
+        final long embeddedReply = context.maxReplyLength();
         return 2L * context.pushRetention() + Streams.LIMIT * SUBSCRIPTION_LENGTH +
             ClientFrontendConfig.HELD_QUERIES_LENGTH + (long)SOURCE_BUFFERS * longestMessage() + TABLES_LENGTH +
-            ReplicaLimits.pendingHeapLength(context.pendingLimit()) + slowAnswers;
+            ReplicaLimits.pendingHeapLength(context.pendingLimit()) + slowAnswers + embeddedReply;
     }
 
     /** The rings of the kept replies have some slack, and a snapshot copies them. */

@@ -15,8 +15,10 @@ import io.ukehi.internal.log.HardStateFile;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.SegmentedLog;
 import io.ukehi.internal.raft.AckKind;
+import io.ukehi.internal.raft.Blocks;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.DoubtStore;
+import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.Messages;
 import io.ukehi.internal.raft.RecordingSender;
 import io.ukehi.internal.raft.SnapshotSink;
@@ -74,6 +76,7 @@ class ReplicaSnapshotTest
     private long nowNs;
     private int shutOutCount;
     private long commandCount;
+    private int applyLimit = ReplicaLimits.APPLY_LIMIT_DEFAULT;
 
     private void start()
     {
@@ -90,7 +93,7 @@ class ReplicaSnapshotTest
         replica = new Replica(config, wal, hardState, DoubtStore.NONE,
             store, policy,
             new RecordingSender(1),
-            machine, new ReplicaLimits(1024), new Listener());
+            machine, new ReplicaLimits(1024).withApplyLimit(applyLimit), new Listener());
         replica.start();
     }
 
@@ -151,6 +154,33 @@ class ReplicaSnapshotTest
             cycle();
         }
         assertEquals(wal.lastIndex(), replica.appliedIndex());
+    }
+
+    @Test
+    void shouldEndACycleWithAFrameOnlyForASnapshot()
+    {
+        policy = SnapshotPolicy.BY_HAND;
+        applyLimit = 7;
+        start();
+        lead();
+        settle();
+        final long before = wal.lastIndex();
+        for (int i = 0; i < 20; i++)
+        {
+            final List<byte[]> commands = Collections.nCopies(10, new byte[1]);
+            assertTrue(replica.propose(Blocks.of(EntryType.COMMAND, 0, 0, 0, commands)) > 0);
+        }
+        while (replica.appliedIndex() == before)
+        {
+            cycle();
+        }
+        cycle();
+        cycle();
+        assertEquals(before + 21, replica.appliedIndex());
+
+        replica.takeSnapshot();
+        settle();
+        assertEquals(before + 30, replica.snapshotIndex());
     }
 
     @ParameterizedTest

@@ -42,7 +42,7 @@ final class BlockMutants
             new Mutant("blocks: after a pause, sequences count from the first command again", 129,
                 "internal/log/LogCursor", "sequenceEncodingOffset()) + ordinal;", "sequenceEncodingOffset());"),
             new Mutant("blocks: a snapshot begins where a cycle has paused", 142,
-                "internal/replica/ReplicaSnapshots", "isInFrame() || applier.isPaused()", "applier.isPaused()"),
+                "internal/replica/ReplicaSnapshots", "isDue && !isDueInFrame", "isDue"),
             new Mutant("blocks: a reader begins with the first command of its frame", 142, "internal/replica/LogSource",
                 "final boolean isSent = send(", "if (reader.cursor.skippedCount() > 0) log.read(from - " +
                 "reader.cursor.skippedCount(), to, RUN_LENGTH, reader.cursor); final boolean isSent = send("));
