@@ -118,6 +118,32 @@ class ResponseAdapterTest implements ResponseHandler
     }
 
     @Test
+    void shouldHandOnTheRepliesOfABlockOnlyIfItsTableAndPaddingFit()
+    {
+        final int record = AT + length;
+        // The table gives the first reply three bytes.
+        putRecord("\3\0\0\0\0\0\0\0one\0\0\0\0\0two");
+        new ReplyRecordEncoder().wrap(buffer, record).more(1);
+        final ReplyEncoder message = new ReplyEncoder().wrap(buffer, AT + MessageHeaderEncoder.ENCODED_LENGTH);
+        message.padding(16);
+        length += 16;
+        seal();
+        read();
+        assertEquals(3, replies);
+        assertEquals("two", data);
+        assertEquals(0, stats.malformed);
+
+        buffer.putByte(record + ReplyRecordEncoder.BLOCK_LENGTH, (byte)9);
+        seal();
+        read();
+        message.padding(-8);
+        seal();
+        read();
+        assertEquals(4, replies, "only the one before the block");
+        assertEquals(2, stats.malformed);
+    }
+
+    @Test
     void shouldTakeOnlyAnIntactAnswerToThisClientForARefusal()
     {
         header.wrap(buffer, AT).version(LATER);
@@ -266,11 +292,12 @@ class ResponseAdapterTest implements ResponseHandler
         assertEquals(2, leaderId);
         for (; reply.next(); replies++)
         {
-            assertEquals(1234, reply.sequence());
-            assertEquals(5, reply.index());
-            assertEquals(6, reply.token());
-            assertEquals(ReplyCode.COMMITTED, reply.code());
             data = reply.buffer().getStringWithoutLengthAscii(reply.offset(), reply.length());
+            final int place = "two".equals(data) ? 1 : 0;
+            assertEquals(1234 + place, reply.sequence());
+            assertEquals(5 + place, reply.index());
+            assertEquals(6 + place, reply.token());
+            assertEquals(ReplyCode.COMMITTED, reply.code());
         }
     }
 
