@@ -18,7 +18,8 @@ import org.agrona.DirectBuffer;
  * <p>
  * It looks for intact frames after the damage, at every place where one may begin. Where no frame is intact, the
  * bytes may have been blocks of empty commands. It also uses durable marks and the headers of later segments. If a
- * segment holds zeros where a mark vouches for frames, or has lost its trailer, no bound is known.
+ * segment holds zeros where a mark vouches for frames, or has lost its trailer, no bound is known. Nor is one
+ * if the newest segment has the content of another file.
  * <p>
  * A reused segment ({@link SpareSegments}) may hold frames of its earlier use. Their indexes are below its first one,
  * so they do not count.
@@ -50,11 +51,12 @@ final class DamageExtent
         final DamageExtent extent = new DamageExtent(lastGood);
         for (final SegmentScan scan : scans)
         {
-            if (scan instanceof final NativeSegmentScan segment && segment.marks().isTrailerLost())
+            if (scan instanceof final NativeSegmentScan segment &&
+                (segment.marks().isTrailerLost() || scan == scans.getLast() && extent.isOtherFile(segment, lastGood)))
             {
                 return DoubtFile.UNBOUNDED;
             }
-            extent.addSegment(scan);
+            extent.addSegment(scan, lastGood);
             extent.bound = Math.max(extent.bound, extent.highest);
             scan.file().release();
         }
@@ -68,7 +70,15 @@ final class DamageExtent
             extent.bound;
     }
 
-    private void addSegment(final SegmentScan scan)
+    /** Whether an intact header shows the content of another file, which says nothing about what was lost here. */
+    private boolean isOtherFile(final NativeSegmentScan segment, final long lastGood)
+    {
+        final DirectBuffer head = segment.file().head();
+        return segment.end() < SegmentHeader.LENGTH && head.capacity() >= SegmentHeader.LENGTH &&
+            null == SegmentHeader.fault(crc, head) && segment.claimedFirstIndex() <= lastGood;
+    }
+
+    private void addSegment(final SegmentScan scan, final long lastGood)
     {
         final DirectBuffer buffer = scan.file().buffer();
         if (scan instanceof final OlderSegmentScan older)
@@ -79,7 +89,9 @@ final class DamageExtent
         {
             final long firstIndex = null == SegmentHeader.fault(crc, buffer) ? SegmentHeader.firstIndex(buffer) : 0;
             // A valid header replaces the estimate for the segment before, which would hide the frames of this one.
-            highest = 0 == firstIndex || scan.end() > SegmentHeader.LENGTH ? highest : firstIndex - 1;
+            final boolean isExact = 0 != firstIndex && scan.end() <= SegmentHeader.LENGTH &&
+                !isOtherFile(segment, lastGood);
+            highest = isExact ? firstIndex - 1 : Math.max(highest, firstIndex - 1);
             addFrames(buffer, segment.marks(), Math.max(SegmentHeader.LENGTH, scan.end()), firstIndex);
         }
     }

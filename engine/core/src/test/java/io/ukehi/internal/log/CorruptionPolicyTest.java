@@ -20,6 +20,8 @@ import io.ukehi.sim.SimDiskFaults;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -154,6 +156,17 @@ class CorruptionPolicyTest extends RecoveryTest
         assertEquals(firstOfSecond - 1, assertTruncated(damaged(copy -> copy.put(SECOND, copy.contents(THIRD)))));
         assertEquals(firstOfSecond - 1, assertTruncated(damaged(copy -> copy.put(SECOND, copy.contents(FIRST)))));
         assertEquals(0, assertTruncated(damaged(copy -> copy.put(FIRST, new byte[8 * 1024]))));
+    }
+
+    @Test
+    void shouldKnowNoBoundWhenTheNewestSegmentHasTheContentOfAnOlderOne()
+    {
+        final String newest = Stream.of(disk.list()).filter(name -> name.startsWith("wal-") &&
+            0 != new UnsafeBuffer(disk.contents(name)).getLong(SegmentHeader.LENGTH)).toList().getLast();
+        final SimDisk found = damaged(copy -> copy.put(newest, copy.contents(FIRST)));
+
+        final LogHarness next = open(found, CorruptionPolicy.TRUNCATE_TO_LAST_GOOD);
+        assertEquals(DoubtFile.UNBOUNDED, next.log.recovery().doubtfulTo());
     }
 
     @Test
