@@ -124,6 +124,7 @@ public final class BackupFile
             final UnsafeBuffer head = new UnsafeBuffer(in.readNBytes(HEAD_LENGTH + SnapshotManifest.FILE_LENGTH));
             final int at =
                 head.capacity() > HEAD_LENGTH && MAGIC == head.getInt(0, ByteOrder.LITTLE_ENDIAN) ? HEAD_LENGTH : 0;
+            SnapshotManifest.refuseIfLater(new UnsafeBuffer(head, at, head.capacity() - at), file.toString());
             return SnapshotManifest.decode(head, at, head.capacity() - at);
         }
     }

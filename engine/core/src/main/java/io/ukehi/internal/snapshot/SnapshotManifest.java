@@ -147,7 +147,7 @@ public record SnapshotManifest(
      *
      * @param what names the snapshot for a person.
      */
-    static void refuseIfLater(final DirectBuffer buffer, final String what)
+    public static void refuseIfLater(final DirectBuffer buffer, final String what)
     {
         if (isIntact(buffer, 0, buffer.capacity()) && buffer.getInt(VERSION_OFFSET, LITTLE_ENDIAN) > VERSION)
         {

@@ -578,6 +578,7 @@ public final class SnapshotStore
         }
         try (StorageFile file = storage.open(name, Storage.Mapping.READ_ONLY))
         {
+            SnapshotManifest.refuseIfLater(file.buffer(), name);
             return SnapshotManifest.decode(file.buffer(), 0, file.length());
         }
     }
