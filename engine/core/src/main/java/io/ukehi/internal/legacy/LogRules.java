@@ -16,6 +16,8 @@ package io.ukehi.internal.legacy;
  *                              of applied commands count as forgotten.
  * @param sumsReplies           a check has the CRC32C of the replies, also of those of the checks before it that have
  *                              got no result.
+ * @param writesSessionsLate    a snapshot has the sessions after the state machine's records, so that no command waits
+ *                              for them. Members compare the bytes of their snapshots of one index.
  * @param retriesTimers         a machine with tables sets a timer again if a limit has refused its work.
  */
 public record LogRules(
@@ -26,6 +28,7 @@ public record LogRules(
     boolean hasTimedTerms,
     boolean doubtsKeysWithoutTime,
     boolean sumsReplies,
+    boolean writesSessionsLate,
     boolean retriesTimers)
 {
     /** The protocol of an empty log, and of the configurations that releases before 0.5.0 have written. */
@@ -47,7 +50,7 @@ public record LogRules(
     {
         return new LogRules(hasReplyLimit, protocol >= WITH_CHECKS, protocol >= WITH_CHECKS,
             protocol >= WITH_ID_JUMPS, protocol >= WITH_TIMED_TERMS, protocol > WITH_TIMED_TERMS,
-            protocol > WITH_TIMED_TERMS, protocol > WITH_TIMED_TERMS);
+            protocol > WITH_TIMED_TERMS, protocol > WITH_TIMED_TERMS, protocol > WITH_TIMED_TERMS);
     }
 
     /** Whether a configuration may name this protocol. After a later one, this release would misread the entries. */

@@ -5,13 +5,14 @@ import io.ukehi.internal.statemachine.CommandApplier;
 import io.ukehi.log.StorageException;
 import io.ukehi.statemachine.SnapshotTask;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The replicated state at one index, written as the records of a snapshot over many cycles: the sessions, the timers,
- * the state machine, the messages to clients, the request keys, then the log's branches. Without timers, messages, keys
- * or branches there is no record of them. {@link StateLoad} reads the records. Duty-cycle thread.
+ * The replicated state at one index, written as the records of a snapshot over many cycles: the timers, the state
+ * machine, the sessions, the messages to clients, the request keys, then the log's branches. Without timers, messages,
+ * keys or branches there is no record of them. {@link StateLoad} reads the records. Duty-cycle thread.
  */
 final class FrozenState
 {
@@ -38,8 +39,8 @@ final class FrozenState
     private final UnsafeBuffer description;
     private int sessionsWritten;
     private boolean isTaskOpen = true;
-    /** Of the records that are being written. */
-    private int kind = RecordWriter.SESSIONS;
+    /** The kinds of records that are not completely written yet, in their order. */
+    private final ArrayDeque<Integer> kinds = new ArrayDeque<>();
 
     /**
      * @param task     of the state machine.
@@ -70,7 +71,8 @@ final class FrozenState
         this.keys = applier.keys().freeze();
         this.branches = applier.branches().toRecord();
         this.description = new UnsafeBuffer(applier.schema().forSnapshot().getBytes(StandardCharsets.UTF_8));
-        writer.kind(kind);
+        planKinds();
+        writer.kind(kinds.element());
         applier.frozen(true);
     }
 
@@ -79,36 +81,42 @@ final class FrozenState
     {
         while (writeKind())
         {
-            if (RecordWriter.END == kind)
+            if (RecordWriter.END == kinds.element())
             {
                 writer.end();
                 return true;
             }
-            kind = nextKind();
-            writer.kind(kind);
+            kinds.remove();
+            writer.kind(kinds.element());
         }
         return false;
     }
 
-    private int nextKind()
+    private void planKinds()
     {
-        final int afterKeys = 0 == branches.capacity() ? RecordWriter.END : RecordWriter.BRANCHES;
-        final int afterPushes = null == keys ? afterKeys : RecordWriter.KEYS;
-        return switch (kind)
+        final boolean areSessionsLate = applier.appliedLimits().agreed().logRules().writesSessionsLate();
+        plan(RecordWriter.SESSIONS, !areSessionsLate);
+        plan(RecordWriter.TIMERS, null != timers);
+        plan(RecordWriter.STATE, true);
+        plan(RecordWriter.SESSIONS, areSessionsLate);
+        plan(RecordWriter.PUSHES, null != pushes);
+        plan(RecordWriter.KEYS, null != keys);
+        plan(RecordWriter.BRANCHES, branches.capacity() > 0);
+        plan(RecordWriter.END, true);
+    }
+
+    private void plan(final int kind, final boolean isWritten)
+    {
+        if (isWritten)
         {
-            case RecordWriter.SESSIONS -> null == timers ? RecordWriter.STATE : RecordWriter.TIMERS;
-            case RecordWriter.TIMERS -> RecordWriter.STATE;
-            case RecordWriter.STATE -> null == pushes ? afterPushes : RecordWriter.PUSHES;
-            case RecordWriter.PUSHES -> afterPushes;
-            case RecordWriter.KEYS -> afterKeys;
-            default -> RecordWriter.END;
-        };
+            kinds.add(kind);
+        }
     }
 
     /** Writes records of the present kind. Returns whether all are written. */
     private boolean writeKind()
     {
-        return switch (kind)
+        return switch (kinds.element())
         {
             case RecordWriter.SESSIONS -> writeSessions();
             case RecordWriter.STATE -> writeState();

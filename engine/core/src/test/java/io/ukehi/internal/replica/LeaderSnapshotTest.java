@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.raft.AckKind;
+import io.ukehi.internal.raft.Blocks;
 import io.ukehi.internal.raft.DoubtStore;
+import io.ukehi.internal.raft.EntryType;
+import io.ukehi.internal.raft.PayloadRun;
 import io.ukehi.internal.raft.PeerMessage;
 import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.internal.snapshot.SnapshotStore;
@@ -29,8 +32,9 @@ class LeaderSnapshotTest extends ReplicaHarness
     private final List<Long> taken = new ArrayList<>();
     private boolean isHelperRunning = true;
     private int transfers;
+    private int replyLength;
 
-    private record Simple(UnsafeBuffer state) implements StateMachine
+    private record Simple(UnsafeBuffer state, int replyLength) implements StateMachine
     {
         @Override
         public void onCommand(
@@ -38,6 +42,7 @@ class LeaderSnapshotTest extends ReplicaHarness
             final Reply reply)
         {
             state.putLong(0, header.index());
+            reply.put(new byte[replyLength]);
         }
 
         @Override
@@ -53,7 +58,7 @@ class LeaderSnapshotTest extends ReplicaHarness
             store, SnapshotPolicy.BY_HAND.withEntries(entries).withIntervalNs(intervalNs).keeping(1000, 1000)
                 .withSliceLength(1 << 20),
             sender,
-            new Simple(new UnsafeBuffer(new byte[stateLength])), new ReplicaLimits(1000), told);
+            new Simple(new UnsafeBuffer(new byte[stateLength]), replyLength), new ReplicaLimits(1000), told);
         replica.start();
         lead(3);
     }
@@ -135,6 +140,29 @@ class LeaderSnapshotTest extends ReplicaHarness
         runTo(25);
         assertEquals(25, replica.appliedIndex());
         assertTrue(replica.snapshotTakenBytes() > 0);
+    }
+
+    @Test
+    void shouldNeitherCountNorWaitForKeptReplies()
+    {
+        replyLength = 1000;
+        lead(40, 5000, 0);
+        acknowledge();
+        assertTrue(replica.gate().open(7) > 0);
+        acknowledge();
+        final long sessionId = replica.sessions().ofClient(7).id();
+        for (int sequence = 1; sequence <= 4500; sequence++)
+        {
+            final PayloadRun command =
+                Blocks.of(EntryType.SESSION_COMMAND, sessionId, sequence, 1, List.of(new byte[1]));
+            assertTrue(replica.gate().propose(7, EntryType.SESSION_COMMAND, command) > 0);
+            acknowledge();
+        }
+        runTo(10_005);
+        assertEquals(List.of(5000L, 10_000L), taken);
+        isHelperRunning = false;
+        runTo(15_005);
+        assertEquals(15_005, replica.appliedIndex());
     }
 
     @Test

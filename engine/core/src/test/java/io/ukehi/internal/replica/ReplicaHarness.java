@@ -109,6 +109,12 @@ abstract class ReplicaHarness
         }
 
         @Override
+        public boolean wantsEachCommand()
+        {
+            return false;
+        }
+
+        @Override
         public void onCommitted(
             final EntryHeader header, final DirectBuffer reply, final int offset, final int length,
             final boolean isProposedHere)
