@@ -9,6 +9,9 @@ import io.ukehi.statemachine.ClientIdentity;
 /** A client's connection to this node: its outbox, and how long it has been silent. Owned by the duty cycle. */
 final class ClientConnection
 {
+    /** A block takes one turn, but each refused or repeated command takes its own, and may have only two bytes. */
+    static final int TURNS_IN_POLL = 4096;
+
     final long clientId;
     final ClientOutbox outbox;
     /** Monotonic time of its first message. */
@@ -28,6 +31,8 @@ final class ClientConnection
     boolean isKeptWaiting;
     /** The command for which the member had no room; those before it in its message were taken. 0 for none. */
     long waitingSequence;
+    private long turnsPoll;
+    private int turnsLeft;
     /** The first kept reply that the client has asked for together with a sender's name. */
     long firstWanted = Long.MAX_VALUE;
 
@@ -144,5 +149,13 @@ final class ClientConnection
     int stalledTicks()
     {
         return stalledTicks;
+    }
+
+    /** Whether the member handles more of this client's commands in the poll with this number. */
+    boolean takeTurn(final long poll)
+    {
+        turnsLeft = poll == turnsPoll ? turnsLeft : TURNS_IN_POLL;
+        turnsPoll = poll;
+        return turnsLeft-- > 0;
     }
 }

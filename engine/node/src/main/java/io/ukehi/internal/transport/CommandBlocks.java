@@ -27,6 +27,8 @@ final class CommandBlocks
     private int position;
     private int end;
     private int more;
+    /** The commands of the present block, from the run's first one on, that are known not to be too long. */
+    private int fitCount;
 
     /**
      * Begins with the blocks of another message. Returns whether there is at least one, and each ends where the next
@@ -72,8 +74,10 @@ final class CommandBlocks
     /** As {@link ClientAdapter#nextCommand()}. */
     boolean next(final ClientRequest request)
     {
+        fitCount -= request.handledCount;
         if (!run.next(request.handledCount))
         {
+            fitCount = 0;
             final int length = readRecord(position);
             if (NO_BLOCK == length || !run.ofBlock(message, position + PAYLOAD_OFFSET, length, IDS_LENGTH, more))
             {
@@ -91,14 +95,14 @@ final class CommandBlocks
     /** A command that is too long is refused by itself, when it has become the first. */
     private void endBeforeTooLong()
     {
-        if (isTooLong(run.lengthBefore(run.count())))
+        if (fitCount <= 0)
         {
-            int count = 0;
-            while (count < run.count() && !isTooLong(run.length(count)))
+            fitCount = isTooLong(run.lengthBefore(run.count())) ? 0 : run.count();
+            while (fitCount < run.count() && !isTooLong(run.length(fitCount)))
             {
-                count++;
+                fitCount++;
             }
-            run.limit(Math.max(1, count));
         }
+        run.limit(Math.max(1, fitCount));
     }
 }

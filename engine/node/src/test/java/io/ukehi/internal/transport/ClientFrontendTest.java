@@ -17,6 +17,7 @@ import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.internal.aeron.stream.DropReason;
 import io.ukehi.internal.assertion.Invariant;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -226,6 +227,20 @@ class ClientFrontendTest extends FrontendTest
         probe.send(probe.messages.block(5, 1, 0, new byte[4][3]));
         harness.await(() -> harness.handler.commands.contains("5 4"));
         assertEquals(List.of("5 1", "5 2", "5 3", "5 4"), harness.handler.commands);
+    }
+
+    @Test
+    void shouldHandleOnlySoManySingleCommandsOfAClientInOnePoll()
+    {
+        final ClientProbe probe = harness.connected(5, true);
+        for (int first = 1; first < 6000; first += 1000)
+        {
+            probe.send(probe.messages.block(5, first, 0, new byte[1000][0]));
+        }
+        harness.await(() -> !harness.handler.commands.isEmpty());
+        assertEquals(ClientConnection.TURNS_IN_POLL, harness.handler.commands.size());
+        harness.await(() -> harness.handler.commands.contains("5 6000"));
+        assertEquals(IntStream.rangeClosed(1, 6000).mapToObj(i -> "5 " + i).toList(), harness.handler.commands);
     }
 
     @Test
