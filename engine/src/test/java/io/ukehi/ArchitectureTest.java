@@ -541,7 +541,7 @@ class ArchitectureTest
     @Test
     void shouldLeaveUncheckedAccessesToMemory()
     {
-        noClasses().that().haveNameNotMatching(".*\\.(Memory|NativeBlocks|FileChannels|EntryFrame|Digester)(\\$.*)?")
+        noClasses().that().haveNameNotMatching(".*\\.(Memory|NativeBlocks|FileChannels|EntryFrame|Block)(\\$.*)?")
             .should().dependOnClassesThat(belongToAnyOf(org.agrona.UnsafeApi.class))
             .check(ENGINE);
     }

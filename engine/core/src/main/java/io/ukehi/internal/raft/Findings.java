@@ -28,6 +28,8 @@ public final class Findings
     private long provenIndex;
     /** Those that the member has yet to follow. */
     private final ArrayDeque<Recorded> failures = new ArrayDeque<>();
+    /** The first of them, for which each command asks. */
+    private Recorded nextFailure;
     /** No other failure has a later position. */
     private long followedPosition;
 
@@ -39,6 +41,7 @@ public final class Findings
         resultPosition = 0;
         provenIndex = 0;
         failures.clear();
+        nextFailure = failures.peekFirst();
         followedPosition = snapshotIndex;
     }
 
@@ -59,6 +62,7 @@ public final class Findings
             final Failure failure = Failure.decode(payload, offset, length);
             Invariant.check(null != failure && failure.index() < position, "a failure can be read", position);
             failures.add(new Recorded(failure, position));
+            nextFailure = failures.peekFirst();
         }
     }
 
@@ -73,6 +77,7 @@ public final class Findings
         while (!failures.isEmpty() && failures.getLast().position >= fromIndex)
         {
             failures.removeLast();
+            nextFailure = failures.peekFirst();
         }
     }
 
@@ -94,13 +99,14 @@ public final class Findings
     /** The oldest failure that the member has yet to follow, committed or not; null if there is none. */
     public Recorded nextFailure()
     {
-        return failures.peekFirst();
+        return nextFailure;
     }
 
     /** The {@link #nextFailure()} is committed, and the member's state contains it. */
     public void onFailureFollowed()
     {
         followedPosition = Math.max(followedPosition, failures.removeFirst().position);
+        nextFailure = failures.peekFirst();
     }
 
     /** A member that has committed this index knows all failures of this log. */

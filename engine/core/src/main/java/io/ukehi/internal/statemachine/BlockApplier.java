@@ -28,7 +28,7 @@ final class BlockApplier
     private final AppliedListener listener;
     private final BooleanSupplier mustPause;
     /** No session keeps the replies to a program that embeds a node. They wait here until they are summed. */
-    private final RecordRing unkept = new RecordRing(Block.MAX_COUNT, 2 * Block.MAX_LENGTH);
+    private final RecordRing unkept;
     /** Whether the present entry is the first of its term, of which the state machine hears after that entry. */
     boolean isTermNew;
 
@@ -49,6 +49,7 @@ final class BlockApplier
         this.lookahead = lookahead;
         this.listener = listener;
         this.mustPause = mustPause;
+        this.unkept = new RecordRing(Block.MAX_COUNT, Block.roomOf(Block.MAX_LENGTH + state.reply.content.capacity()));
     }
 
     /**
@@ -75,6 +76,10 @@ final class BlockApplier
             state.header.from(cursor.senderId(), cursor.sequence(), session);
         }
 
+        state.services.prepare();
+        final boolean isEachTold = null == session || listener.wantsEachCommand();
+        final boolean isEachWatched = state.watcher.wantsEachEntry() || !lookahead.isIdle();
+
         int count = 0;
         int commandBytes = 0;
         int longestReply = 0;
@@ -88,7 +93,10 @@ final class BlockApplier
             }
             final int replyLength = state.reply.length();
             state.onEntryDone();
-            listener.onApplied(state.header, state.reply.content, 0, replyLength);
+            if (isEachTold)
+            {
+                listener.onApplied(state.header, state.reply.content, 0, replyLength);
+            }
             commandBytes += cursor.bodyLength();
             longestReply = Math.max(longestReply, replyLength);
             room -= replyLength + SessionState.MAX_REPLY_OVERHEAD;
@@ -96,7 +104,7 @@ final class BlockApplier
             {
                 break;
             }
-            step();
+            step(isEachWatched);
         }
         if (count > 0)
         {
@@ -132,14 +140,20 @@ final class BlockApplier
     }
 
     /** Leaves an applied command for the next one of its block. */
-    private void step()
+    private void step(final boolean isWatched)
     {
-        lookahead.afterEntry();
-        state.watcher.onEntry(state.index);
+        if (isWatched)
+        {
+            lookahead.afterEntry();
+            state.watcher.onEntry(state.index);
+        }
         cursor.next();
         state.header.next();
         state.commandToken = cursor.token();
-        lookahead.beforeEntry();
+        if (isWatched)
+        {
+            lookahead.beforeEntry();
+        }
     }
 
     /** Returns whether the state machine has applied a command. */
