@@ -7,7 +7,9 @@ import io.ukehi.internal.bounded.RecordRing;
 import io.ukehi.internal.protocol.Block;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.EntryType;
+import io.ukehi.internal.timing.TimeSlice;
 import java.util.function.BooleanSupplier;
+import org.agrona.DirectBuffer;
 
 /**
  * The one loop that applies commands, of whatever kind. The commands of a block share sender, term and time, so no
@@ -31,6 +33,9 @@ final class BlockApplier
     private final RecordRing unkept;
     /** Whether the present entry is the first of its term, of which the state machine hears after that entry. */
     boolean isTermNew;
+    /** Of the applied commands of the present run. */
+    private int commandBytes;
+    private int longestReply;
 
     /** @param mustPause whether no entry may follow the one that was just applied. */
     BlockApplier(
@@ -60,13 +65,7 @@ final class BlockApplier
      */
     boolean apply(final SessionState session)
     {
-        final int type = cursor.type();
-        final RecordRing replies = null == session ? unkept : session.replies.ring;
-        final long first = replies.next();
-        final int maxCount = maxCount(session);
-        long room = null == session ?
-            Block.MAX_LENGTH : Math.min(sessions.memory().openRoomWith(session), session.replyRoom());
-        if (EntryType.BARE_COMMAND == type)
+        if (EntryType.BARE_COMMAND == cursor.type())
         {
             // Its sender is unknown, and waits for no reply.
             state.header.from(0, 0, null);
@@ -75,39 +74,18 @@ final class BlockApplier
         {
             state.header.from(cursor.senderId(), cursor.sequence(), session);
         }
-
         state.services.prepare();
-        final boolean isEachTold = null == session || listener.wantsEachCommand();
-        final boolean isEachWatched = state.watcher.wantsEachEntry() || !lookahead.isIdle();
+        final RecordRing replies = null == session ? unkept : session.replies.ring;
+        final long first = replies.next();
+        final long firstIndex = cursor.index();
 
-        int count = 0;
-        int commandBytes = 0;
-        int longestReply = 0;
-        boolean isApplied;
-        while (true)
-        {
-            isApplied = applyEntry(session, type);
-            if (!isApplied)
-            {
-                break;
-            }
-            final int replyLength = state.reply.length();
-            state.onEntryDone();
-            if (isEachTold)
-            {
-                listener.onApplied(state.header, state.reply.content, 0, replyLength);
-            }
-            commandBytes += cursor.bodyLength();
-            longestReply = Math.max(longestReply, replyLength);
-            room -= replyLength + SessionState.MAX_REPLY_OVERHEAD;
-            if (++count == maxCount || room <= 0 || isInterrupted(count))
-            {
-                break;
-            }
-            step(isEachWatched);
-        }
+        final boolean isApplied = applyRun(session, replies);
+
+        state.commandToken = cursor.token();
+        final int count = (int)(state.index + 1 - firstIndex);
         if (count > 0)
         {
+            state.calls.onUnasked(state.index);
             state.watcher.onReplies(replies, first, count);
             unkept.releaseBelow(unkept.next());
         }
@@ -119,61 +97,116 @@ final class BlockApplier
         return isApplied;
     }
 
-    private int maxCount(final SessionState session)
+    /** What stays the same is in local variables, because the JIT must load all fields again after each callback. */
+    private boolean applyRun(final SessionState session, final RecordRing replies)
+    {
+        final EntryCursor entry = cursor;
+        final AppliedState applied = state;
+        final ReplyBuffer reply = applied.reply;
+        final EngineServices services = applied.services;
+        final TimeSlice slice = applied.slice;
+        final DirectBuffer buffer = entry.buffer();
+        final int type = entry.type();
+        final boolean isPlain = EntryType.SESSION_COMMAND == type || null == session;
+        final int numberLength = null == session || null == session.sender ? 0 : SessionState.NUMBER_LENGTH;
+        final boolean isTold = null == session || listener.wantsEachCommand();
+        final boolean isWatched = applied.watcher.wantsEachEntry() || !lookahead.isIdle();
+        long room = null == session ?
+            Block.MAX_LENGTH : Math.min(sessions.memory().openRoomWith(session), session.replyRoom());
+        commandBytes = 0;
+        longestReply = 0;
+        // The number of commands that may follow the present one is negative at the first.
+        for (int left = -1; ; left--)
+        {
+            final int prefixLength = isPlain ? 0 : admit(session, type);
+            if (prefixLength < 0)
+            {
+                return false;
+            }
+            final int bodyLength = entry.bodyLength();
+            final int offset = entry.bodyOffset() + prefixLength;
+            if (!(left < 0 ? applied.applyCommand(offset, bodyLength - prefixLength) :
+                applied.applyUnskipped(buffer, offset, bodyLength - prefixLength)))
+            {
+                onFailed(session, type);
+                return false;
+            }
+            final int replyLength = reply.length();
+            onApplied(session, left < 0);
+            final int at = replies.add(numberLength + replyLength);
+            Memory.read(reply.content, 0, replies.array(), at + numberLength, replyLength);
+            if (numberLength > 0)
+            {
+                Memory.putWord(replies.array(), at, numberOf(session, type));
+            }
+            if (EntryType.KEYED_COMMAND == type)
+            {
+                keyApplier.onEnded(true);
+            }
+            if (isTold)
+            {
+                listener.onApplied(applied.header, reply.content, 0, replyLength);
+            }
+            commandBytes += bodyLength;
+            longestReply = Math.max(longestReply, replyLength);
+            room -= replyLength + SessionState.MAX_REPLY_OVERHEAD;
+            left = left < 0 ? countFollowing(session) : left;
+            // Only a command that uses the services can close a session, or send a message that a reader waits for.
+            if (0 == left || room <= 0 || slice.isOver() || (services.hasActed || applied.isFrozen) && mustEnd())
+            {
+                return true;
+            }
+            if (isWatched)
+            {
+                lookahead.afterEntry();
+                applied.watcher.onEntry(applied.index);
+            }
+            entry.next();
+            if (isWatched)
+            {
+                lookahead.beforeEntry();
+            }
+        }
+    }
+
+    private void onApplied(final SessionState session, final boolean isFirst)
+    {
+        if (!isFirst)
+        {
+            state.onNextEntryDone();
+            return;
+        }
+        state.onEntryDone();
+        if (null != session)
+        {
+            session.replies.beginRun(ReplyCache.indexAndVerdict(state.index, Verdict.APPLIED), state.token);
+        }
+    }
+
+    /** The commands that may follow a run's first one, because none of them is skipped, or beyond a limit. */
+    private int countFollowing(final SessionState session)
     {
         // If a command confirms a reply that does not exist yet, each further command of its block would release one.
-        if (isTermNew || null != session && cursor.firstUnanswered() > session.firstUnanswered())
+        if (0 == cursor.restOfFrame() || isTermNew || mustEnd() ||
+            null != session && cursor.firstUnanswered() > session.firstUnanswered())
         {
-            return 1;
+            return 0;
         }
-        final long count = Math.min(1 + cursor.restOfFrame(), state.toIndex - state.index);
+        final long count =
+            Math.min(cursor.restOfFrame(), Math.min(state.toIndex - state.index, state.calls.unskippedCount()));
         return (int)(null == session ? count : Math.min(count, session.freeReplyCount()));
     }
 
-    /** Whether the run ends after so many commands, although none has failed. */
-    private boolean isInterrupted(final int count)
+    private boolean mustEnd()
     {
-        // Only a command that uses the services can close a session, or send a message that a reader waits for. Before
-        // the first command, so can the end of a session that has expired.
-        return state.slice.isOver() || (1 == count || state.services.hasActed || state.isFrozen) &&
-            (!state.services.closing.isEmpty() || mustPause.getAsBoolean());
+        return !state.services.closing.isEmpty() || mustPause.getAsBoolean();
     }
 
-    /** Leaves an applied command for the next one of its block. */
-    private void step(final boolean isWatched)
+    /** Returns the length of what comes before the command; a negative number if the state machine gets none. */
+    private int admit(final SessionState session, final int type)
     {
-        if (isWatched)
-        {
-            lookahead.afterEntry();
-            state.watcher.onEntry(state.index);
-        }
-        cursor.next();
-        state.header.next();
-        state.commandToken = cursor.token();
-        if (isWatched)
-        {
-            lookahead.beforeEntry();
-        }
-    }
-
-    /** Returns whether the state machine has applied a command. */
-    private boolean applyEntry(final SessionState session, final int type)
-    {
-        final int prefixLength =
-            CommandLayout.prefixLength(type, cursor.buffer(), cursor.bodyOffset(), cursor.bodyLength());
-        if (CommandLayout.MALFORMED == prefixLength || !mayApply(session, type, prefixLength))
-        {
-            return false;
-        }
-        final boolean isApplied =
-            state.applyCommand(cursor.bodyOffset() + prefixLength, cursor.bodyLength() - prefixLength);
-        if (EntryType.KEYED_COMMAND == type)
-        {
-            keyApplier.onEnded(isApplied);
-        }
-        final boolean isNumbered = EntryType.NUMBERED_COMMAND == type || EntryType.NEXT_NUMBER_COMMAND == type;
-        keep(session, isApplied, isNumbered ? session.sender.lastNumber : 0);
-        return isApplied;
+        final int prefixLength = CommandLayout.prefixLength(cursor);
+        return CommandLayout.MALFORMED != prefixLength && mayApply(session, type, prefixLength) ? prefixLength : -1;
     }
 
     /** Whether the entry has a command for the state machine. Otherwise the engine answers it here. */
@@ -195,25 +228,24 @@ final class BlockApplier
         };
     }
 
-    /** @param number that a named sender has given the command; 0 for none. */
-    private void keep(final SessionState session, final boolean isApplied, final long number)
+    private void onFailed(final SessionState session, final int type)
     {
-        final int length = state.reply.length();
-        if (isApplied && null == session)
+        if (EntryType.KEYED_COMMAND == type)
         {
-            final int at = unkept.add(length);
-            Memory.read(state.reply.content, 0, unkept.array(), at, length);
+            keyApplier.onEnded(false);
         }
-        else if (isApplied)
+        if (null != session)
         {
-            final int at = session.keep(Verdict.APPLIED, cursor.index(), cursor.token(), number, length);
-            Memory.read(state.reply.content, 0, session.replies.ring.array(), at, length);
-        }
-        else if (null != session)
-        {
-            session.keep(Verdict.FAILED, cursor.index(), 0, number, 0);
+            session.keep(Verdict.FAILED, cursor.index(), 0, numberOf(session, type), 0);
             session.isLastUndecided = true;
         }
+    }
+
+    /** The number that a named sender has given the present command; 0 for none. */
+    private static long numberOf(final SessionState session, final int type)
+    {
+        return EntryType.NUMBERED_COMMAND == type || EntryType.NEXT_NUMBER_COMMAND == type ?
+            session.sender.lastNumber : 0;
     }
 
     private static boolean takeNumber(final SessionState session, final long number)

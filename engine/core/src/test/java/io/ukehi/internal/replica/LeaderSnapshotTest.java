@@ -54,7 +54,9 @@ class LeaderSnapshotTest extends ReplicaHarness
 
     private void lead(final int stateLength, final long entries, final long intervalNs)
     {
-        replica = new Replica(new RaftConfig(1, 1, 2, 3), log, hardState, DoubtStore.NONE,
+        final RaftConfig config = new RaftConfig(1, 1, 2, 3);
+        config.newIdentity = 7;
+        replica = new Replica(config, log, hardState, DoubtStore.NONE,
             store, SnapshotPolicy.BY_HAND.withEntries(entries).withIntervalNs(intervalNs).keeping(1000, 1000)
                 .withSliceLength(1 << 20),
             sender,

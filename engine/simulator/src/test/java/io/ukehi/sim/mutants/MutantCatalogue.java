@@ -283,8 +283,8 @@ final class MutantCatalogue
             new Mutant.Edit("if (sequence <= session.lastSequence())", "if (sequence < session.lastSequence())"),
             new Mutant.Edit("isNext = sequence == session", "isNext = sequence <= session"))));
         add(29, "a reply is forgotten before its client has it", "internal/statemachine/SessionState",
-            "firstUnanswered = Math.clamp(newFirstUnanswered, firstUnanswered, lastSequence + 1);",
-            "firstUnanswered = lastSequence + 1;");
+            "firstUnanswered = Math.clamp(newFirstUnanswered, firstUnanswered, lastSequence() + 1);",
+            "firstUnanswered = lastSequence() + 1;");
         // A leader refuses such a command, so the logs of whole clusters hardly ever have one that would find room.
         MUTANTS.add(new Mutant("a command is applied before one that came before it", 29,
             "internal/statemachine/SessionApplier", "else if (isNext &&", "else if (")

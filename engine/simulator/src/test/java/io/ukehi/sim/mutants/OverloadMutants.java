@@ -19,7 +19,7 @@ final class OverloadMutants
         return Stream.of(
             new Mutant("overload: commands ignore the time", 131, APPLIER, "state.slice.isOver() || ", ""),
             new Mutant("overload: a run ignores the time", 131, BlockMutants.APPLIER,
-                "state.slice.isOver() || ", ""),
+                "slice.isOver() || ", ""),
             new Mutant("overload: the timers of an entry ignore the time", 131, APPLIER, "(isOver || ", "("),
             new Mutant("overload: an entry of timers ends where the cycle ends", 131, APPLIER,
                 "firedBeforePause = fired;", "state.onEntryDone();"),
