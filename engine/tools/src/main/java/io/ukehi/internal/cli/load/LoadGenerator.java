@@ -30,6 +30,11 @@ public final class LoadGenerator
 
     private static final long SLICE_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final int SEND_LIMIT = 256;
+    /**
+     * Two readings of the clock would cost a tenth of what a command costs in a whole cluster. So in a closed loop, the
+     * echoes of one poll share a reading: as many as this part of those in flight.
+     */
+    private static final int IN_FLIGHT_PER_SHARER = 1024;
 
     private final EchoClient client;
     private final IdleStrategy idle;
@@ -62,6 +67,9 @@ public final class LoadGenerator
     private long lastStampNs;
     /** The commands up to this stamp hold no place any more, although they may still come back. */
     private long givenUpToNs;
+    /** The last reading of the clock for an echo, and the further echoes that may share it. */
+    private long echoNs;
+    private int sharersLeft;
     private long receivedInTime;
     private long expected;
     private long allocatedBefore;
@@ -168,17 +176,25 @@ public final class LoadGenerator
         long nowNs = clock.nanoTime();
         while (nowNs - untilNs < 0)
         {
-            final int work = client.poll(listener);
+            final int work = poll();
             idle.idle(work + (0 == outstanding ? sendDue(clock.nanoTime()) : fillWindow()));
             nowNs = clock.nanoTime();
         }
         return nowNs;
     }
 
+    private int poll()
+    {
+        sharersLeft = 0;
+        return client.poll(listener);
+    }
+
     private int fillWindow()
     {
+        // All of them were due when their places became free. Their stamps differ, because they also serve as ids.
+        final long dueNs = awaited < outstanding ? lastStampNs + Math.max(1, clock.nanoTime() - lastStampNs) : 0;
         int count = 0;
-        while (count < SEND_LIMIT && awaited < outstanding && send(clock.nanoTime()))
+        while (count < SEND_LIMIT && awaited < outstanding && send(dueNs + count))
         {
             count++;
         }
@@ -287,7 +303,7 @@ public final class LoadGenerator
             {
                 return;
             }
-            idle.idle(client.poll(listener) + (isSending ? sendDue(measureToNs) : 0));
+            idle.idle(poll() + (isSending ? sendDue(measureToNs) : 0));
         }
     }
 
@@ -318,7 +334,12 @@ public final class LoadGenerator
             {
                 return;
             }
-            final long nowNs = clock.nanoTime();
+            if (--sharersLeft < 0)
+            {
+                echoNs = clock.nanoTime();
+                sharersLeft = outstanding / IN_FLIGHT_PER_SHARER;
+            }
+            final long nowNs = echoNs;
             if (isMeasured(nowNs))
             {
                 receivedInTime++;
