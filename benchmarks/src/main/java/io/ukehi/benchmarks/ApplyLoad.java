@@ -2,7 +2,7 @@ package io.ukehi.benchmarks;
 
 import io.ukehi.benchmarks.apply.Commands;
 import io.ukehi.benchmarks.apply.Workload;
-import io.ukehi.internal.raft.EntryType;
+import io.ukehi.internal.protocol.EntryType;
 import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.statemachine.StateMachine;

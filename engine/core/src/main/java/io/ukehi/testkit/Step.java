@@ -1,6 +1,6 @@
 package io.ukehi.testkit;
 
-import io.ukehi.internal.raft.EntryType;
+import io.ukehi.internal.protocol.EntryType;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.function.Function;

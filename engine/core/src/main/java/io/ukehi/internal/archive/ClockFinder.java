@@ -1,8 +1,8 @@
 package io.ukehi.internal.archive;
 
 import io.ukehi.internal.log.LogCursor;
+import io.ukehi.internal.protocol.EntryType;
 import io.ukehi.internal.raft.ClockRecord;
-import io.ukehi.internal.raft.EntryType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -1,8 +1,8 @@
 package io.ukehi.internal.archive;
 
 import io.ukehi.fencing.FencingToken;
+import io.ukehi.internal.protocol.EntryType;
 import io.ukehi.internal.raft.Configuration;
-import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.Terms;
 import io.ukehi.internal.snapshot.BackupReader;
 import io.ukehi.internal.snapshot.SnapshotManifest;

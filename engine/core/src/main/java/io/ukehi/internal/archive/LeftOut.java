@@ -1,6 +1,6 @@
 package io.ukehi.internal.archive;
 
-import io.ukehi.internal.raft.EntryType;
+import io.ukehi.internal.protocol.EntryType;
 import io.ukehi.internal.raft.Terms;
 import io.ukehi.log.StorageException;
 import java.util.ArrayList;

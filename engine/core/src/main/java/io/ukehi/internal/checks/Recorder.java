@@ -2,8 +2,8 @@ package io.ukehi.internal.checks;
 
 import io.ukehi.internal.consensus.CheckChannel;
 import io.ukehi.internal.consensus.Raft;
+import io.ukehi.internal.protocol.EntryType;
 import io.ukehi.internal.raft.Digests;
-import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.Failure;
 import io.ukehi.internal.raft.Findings;
 import io.ukehi.internal.statemachine.FailedCalls;

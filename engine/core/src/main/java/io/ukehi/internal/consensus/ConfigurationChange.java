@@ -2,8 +2,8 @@ package io.ukehi.internal.consensus;
 
 import io.ukehi.internal.assertion.CoverageMark;
 import io.ukehi.internal.legacy.LogRules;
+import io.ukehi.internal.protocol.EntryType;
 import io.ukehi.internal.raft.Configuration;
-import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.Refusal;
 import java.util.Arrays;
 import org.agrona.concurrent.UnsafeBuffer;

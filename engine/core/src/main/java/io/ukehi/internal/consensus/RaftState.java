@@ -1,12 +1,12 @@
 package io.ukehi.internal.consensus;
 
 import io.ukehi.internal.assertion.Invariant;
+import io.ukehi.internal.protocol.EntryType;
 import io.ukehi.internal.raft.AckKind;
 import io.ukehi.internal.raft.ClusterListener;
 import io.ukehi.internal.raft.ClusterMemory;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.EntryCursor;
-import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.Findings;
 import io.ukehi.internal.raft.HardStateStore;
 import io.ukehi.internal.raft.Message;

@@ -1,5 +1,6 @@
 package io.ukehi.internal.raft;
 
+import io.ukehi.internal.protocol.EntryType;
 import io.ukehi.internal.protocol.Histories;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;

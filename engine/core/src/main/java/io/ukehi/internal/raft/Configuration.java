@@ -1,6 +1,7 @@
 package io.ukehi.internal.raft;
 
 import io.ukehi.internal.legacy.LogRules;
+import io.ukehi.internal.protocol.EntryType;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,5 +1,6 @@
 package io.ukehi.internal.raft;
 
+import io.ukehi.internal.protocol.EntryType;
 import java.util.BitSet;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;

@@ -1,6 +1,7 @@
 package io.ukehi.internal.raft;
 
 import io.ukehi.internal.assertion.Invariant;
+import io.ukehi.internal.protocol.EntryType;
 import java.util.ArrayDeque;
 import org.agrona.DirectBuffer;
 

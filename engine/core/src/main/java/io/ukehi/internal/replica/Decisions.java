@@ -1,7 +1,7 @@
 package io.ukehi.internal.replica;
 
 import io.ukehi.internal.consensus.Raft;
-import io.ukehi.internal.raft.EntryType;
+import io.ukehi.internal.protocol.EntryType;
 import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.statemachine.CommandApplier;
 import io.ukehi.internal.statemachine.Decider;

@@ -1,8 +1,8 @@
 package io.ukehi.internal.statemachine;
 
+import io.ukehi.internal.protocol.EntryType;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.EntryCursor;
-import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.Terms;
 import io.ukehi.statemachine.Callback;
 import io.ukehi.statemachine.UnknownRulesException;

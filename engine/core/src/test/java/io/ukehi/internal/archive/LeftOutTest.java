@@ -2,8 +2,8 @@ package io.ukehi.internal.archive;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.ukehi.internal.protocol.EntryType;
 import io.ukehi.internal.raft.Configuration;
-import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.Terms;
 import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.internal.snapshot.SnapshotManifest;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.internal.log.LogCursor;
 import io.ukehi.internal.log.ParentFile.Parent;
+import io.ukehi.internal.protocol.EntryType;
 import io.ukehi.internal.raft.ClockRecord;
-import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.log.StorageException;
 import java.time.Clock;

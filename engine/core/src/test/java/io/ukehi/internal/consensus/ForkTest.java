@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.fencing.FencingToken;
+import io.ukehi.internal.protocol.EntryType;
 import io.ukehi.internal.raft.AckKind;
 import io.ukehi.internal.raft.Configuration;
-import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.ForkedLogException;
 import io.ukehi.internal.raft.InMemoryCluster;
 import io.ukehi.internal.raft.InMemoryLog;

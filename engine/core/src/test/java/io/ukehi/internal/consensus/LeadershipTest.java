@@ -12,8 +12,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.fencing.FencingToken;
 import io.ukehi.fencing.FencingTokenState;
+import io.ukehi.internal.protocol.EntryType;
 import io.ukehi.internal.raft.AckKind;
-import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.PeerMessage;
 import io.ukehi.internal.raft.RaftListener;
 import io.ukehi.internal.raft.Refusal;

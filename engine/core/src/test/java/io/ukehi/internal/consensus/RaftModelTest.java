@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.internal.protocol.EntryType;
 import io.ukehi.internal.raft.Configuration;
-import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.InMemoryLog;
 import java.util.HashSet;
 import java.util.List;

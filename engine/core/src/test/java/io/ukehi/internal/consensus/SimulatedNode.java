@@ -1,9 +1,9 @@
 package io.ukehi.internal.consensus;
 
 import io.ukehi.fencing.FencingTokenState;
+import io.ukehi.internal.protocol.EntryType;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.DoubtStore;
-import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.InMemoryDoubt;
 import io.ukehi.internal.raft.InMemoryHardState;
 import io.ukehi.internal.raft.InMemoryLog;

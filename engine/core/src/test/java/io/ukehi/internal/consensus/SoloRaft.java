@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ukehi.fencing.FencingToken;
 import io.ukehi.fencing.FencingTokenState;
+import io.ukehi.internal.protocol.EntryType;
 import io.ukehi.internal.raft.AckKind;
-import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.HardStateStore;
 import io.ukehi.internal.raft.InMemoryCluster;
 import io.ukehi.internal.raft.InMemoryDoubt;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import io.ukehi.internal.protocol.Block;
-import io.ukehi.internal.raft.EntryType;
+import io.ukehi.internal.protocol.EntryType;
 import io.ukehi.internal.raft.PayloadRun;
 import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.internal.storage.FileStorage;

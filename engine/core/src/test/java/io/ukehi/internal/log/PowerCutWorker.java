@@ -1,8 +1,8 @@
 package io.ukehi.internal.log;
 
 import io.ukehi.internal.os.DirectBuffers;
+import io.ukehi.internal.protocol.EntryType;
 import io.ukehi.internal.raft.Blocks;
-import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.PayloadRun;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.log.Durability;

@@ -1,7 +1,7 @@
 package io.ukehi.internal.log;
 
 import io.ukehi.fencing.FencingToken;
-import io.ukehi.internal.raft.EntryType;
+import io.ukehi.internal.protocol.EntryType;
 import io.ukehi.log.Durability;
 import io.ukehi.sim.SimDisk;
 import org.agrona.concurrent.UnsafeBuffer;

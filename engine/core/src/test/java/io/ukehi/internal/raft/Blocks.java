@@ -2,6 +2,7 @@ package io.ukehi.internal.raft;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.internal.protocol.EntryType;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;

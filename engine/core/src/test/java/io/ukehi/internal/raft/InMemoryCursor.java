@@ -9,6 +9,7 @@ import static io.ukehi.internal.raft.InMemoryFrames.TIME_OFFSET;
 import static io.ukehi.internal.raft.InMemoryFrames.TOKEN_OFFSET;
 import static io.ukehi.internal.raft.InMemoryFrames.TYPE_OFFSET;
 
+import io.ukehi.internal.protocol.EntryType;
 import java.util.function.LongSupplier;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;

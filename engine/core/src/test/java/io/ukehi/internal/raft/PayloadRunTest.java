@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.internal.protocol.Block;
+import io.ukehi.internal.protocol.EntryType;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.internal.consensus.RaftConfig;
+import io.ukehi.internal.protocol.EntryType;
 import io.ukehi.internal.raft.AckKind;
 import io.ukehi.internal.raft.Blocks;
 import io.ukehi.internal.raft.DoubtStore;
-import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.PayloadRun;
 import io.ukehi.internal.raft.PeerMessage;
 import io.ukehi.internal.snapshot.SnapshotConfig;

@@ -8,7 +8,7 @@ import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.fencing.FencingToken;
 import io.ukehi.internal.bounded.BufferPool;
-import io.ukehi.internal.raft.EntryType;
+import io.ukehi.internal.protocol.EntryType;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.BitUtil;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.fencing.FencingToken;
+import io.ukehi.internal.protocol.EntryType;
 import io.ukehi.internal.raft.EntryCursor;
-import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.InMemoryLog;
 import io.ukehi.internal.raft.Refusal;
 import io.ukehi.statemachine.StateMachineException;

@@ -1,8 +1,8 @@
 package io.ukehi.sim.world;
 
+import io.ukehi.internal.protocol.EntryType;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.EntryCursor;
-import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.PayloadRun;
 import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.segment.EntryFrame;

@@ -2,8 +2,8 @@ package io.ukehi.internal.replica;
 
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.consensus.SharedLimit;
+import io.ukehi.internal.protocol.EntryType;
 import io.ukehi.internal.raft.DoubtStore;
-import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.InMemoryHardState;
 import io.ukehi.internal.raft.InMemoryLog;
 import io.ukehi.internal.raft.RecordingSender;

@@ -40,7 +40,7 @@ final class BlockMutants
             new Mutant("blocks: commands do not wait for a snapshot", 129, APPLIER,
                 " || applied.isFrozen", "").huntedBy(RANDOM_LOGS),
             new Mutant("blocks: after a pause, sequences count from the first command again", 129,
-                "internal/log/LogCursor", "sequenceEncodingOffset()) + ordinal;", "sequenceEncodingOffset());"),
+                "internal/log/LogCursor", "Block.SEQUENCE) + ordinal;", "Block.SEQUENCE);"),
             new Mutant("blocks: a snapshot begins where a cycle has paused", 142,
                 "internal/replica/ReplicaSnapshots", "isDue && !isDueInFrame", "isDue"),
             new Mutant("blocks: a reader begins with the first command of its frame", 142, "internal/replica/LogSource",

@@ -2,7 +2,7 @@ package io.ukehi.sim.scenario.procedures;
 
 import io.ukehi.codecs.entry.CommandEntryDecoder;
 import io.ukehi.codecs.entry.SessionCommandEntryEncoder;
-import io.ukehi.internal.raft.EntryType;
+import io.ukehi.internal.protocol.EntryType;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.statemachine.EntryHeader;
 import io.ukehi.internal.statemachine.SessionState;

@@ -3,8 +3,8 @@ package io.ukehi.sim.scenario.upgrades;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.ukehi.internal.os.DirectBuffers;
+import io.ukehi.internal.protocol.EntryType;
 import io.ukehi.internal.raft.EntryCursor;
-import io.ukehi.internal.raft.EntryType;
 import io.ukehi.sim.environment.Rule;
 import io.ukehi.sim.stepped.Lineage;
 import java.util.BitSet;

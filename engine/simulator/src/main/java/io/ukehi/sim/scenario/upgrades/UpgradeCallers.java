@@ -5,7 +5,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.entry.CommandEntryDecoder;
 import io.ukehi.codecs.entry.SessionCommandEntryEncoder;
-import io.ukehi.internal.raft.EntryType;
+import io.ukehi.internal.protocol.EntryType;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.statemachine.SessionState;
 import io.ukehi.sim.SimRandom;

@@ -1,8 +1,8 @@
 package io.ukehi.sim.scenario.upgrades;
 
 import io.ukehi.internal.consensus.Raft;
+import io.ukehi.internal.protocol.EntryType;
 import io.ukehi.internal.raft.EntryCursor;
-import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.sim.Violation;
 import io.ukehi.sim.scenario.upgrades.Chronicle.Finding;

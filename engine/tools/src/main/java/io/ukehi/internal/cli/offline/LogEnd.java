@@ -2,8 +2,8 @@ package io.ukehi.internal.cli.offline;
 
 import io.ukehi.internal.inspect.WalReader;
 import io.ukehi.internal.log.IdentityFile;
+import io.ukehi.internal.protocol.EntryType;
 import io.ukehi.internal.raft.Configuration;
-import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.Terms;
 import io.ukehi.internal.segment.WalEntry;
 import io.ukehi.internal.snapshot.SnapshotManifest;

@@ -3,7 +3,7 @@ package io.ukehi.internal.cli.offline;
 import io.ukehi.internal.cli.common.Output;
 import io.ukehi.internal.inspect.WalReader;
 import io.ukehi.internal.inspect.WalReport;
-import io.ukehi.internal.raft.EntryType;
+import io.ukehi.internal.protocol.EntryType;
 import io.ukehi.internal.segment.WalEntry;
 import io.ukehi.log.WalFault;
 import java.io.OutputStreamWriter;

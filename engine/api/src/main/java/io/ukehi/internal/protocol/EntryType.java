@@ -1,14 +1,11 @@
-package io.ukehi.internal.raft;
-
-import io.ukehi.codecs.entry.CommandEntryDecoder;
-import io.ukehi.codecs.entry.SessionCommandEntryDecoder;
+package io.ukehi.internal.protocol;
 
 /** Types of log entries: the type byte of their frames. Values are part of the format and never reused. */
 public final class EntryType
 {
     /**
      * A leader's first entry of its term (Raft section 8), or a later one that records a step of the clocks. Its
-     * payload is a {@link ClockRecord}.
+     * payload is a {@code ClockRecord}.
      */
     public static final int NO_OP = 1;
 
@@ -33,7 +30,7 @@ public final class EntryType
     /** The clients of these sessions are alive. */
     public static final int SESSION_KEEP_ALIVE = 7;
 
-    /** The members: a {@link Configuration}, in force as soon as it is in the log. */
+    /** The members: a {@code Configuration}, in force as soon as it is in the log. */
     public static final int CONFIGURATION = 8;
 
     /** Fires the timers that are due at this entry's cluster time, up to a number. */
@@ -69,10 +66,10 @@ public final class EntryType
     /** Each member takes the digests of its state here; without payload. */
     public static final int CHECK = 18;
 
-    /** The {@link Digests} that a majority had at the last check. */
+    /** The {@code Digests} that a majority had at the last check. */
     public static final int CHECK_RESULT = 19;
 
-    /** The calls of the state machine that have failed on a majority in an earlier entry: a {@link Failure}. */
+    /** The calls of the state machine that have failed on a majority in an earlier entry: a {@code Failure}. */
     public static final int FAILURE = 20;
 
     private EntryType()
@@ -109,9 +106,9 @@ public final class EntryType
     {
         return switch (type)
         {
-            case COMMAND -> CommandEntryDecoder.BLOCK_LENGTH;
+            case COMMAND -> Block.FIRST_UNANSWERED * Long.BYTES;
             case SESSION_COMMAND, KEYED_COMMAND, NUMBERED_COMMAND, NEXT_NUMBER_COMMAND, SETTLE, REMOVE_SENDER ->
-                SessionCommandEntryDecoder.BLOCK_LENGTH;
+                Block.HEAD_WORDS * Long.BYTES;
             default -> 0;
         };
     }
