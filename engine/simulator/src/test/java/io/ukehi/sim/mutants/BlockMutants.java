@@ -25,7 +25,7 @@ final class BlockMutants
     {
         return List.of(
             new Mutant("blocks: what follows a repetition gets the first command's sequence", 130,
-                "internal/raft/PayloadRun", "SEQUENCE == word ? sequence() : head[word]", "head[word]"),
+                "internal/raft/PayloadRun", "Block.SEQUENCE == word ? sequence() : head[word]", "head[word]"),
             new Mutant("blocks: a failed or skipped command is answered with the applied ones", 129, APPLIER,
                 "(session, first, count);", "(session, first, isApplied ? count : count + 1);"),
             new Mutant("blocks: a recorded failure is skipped only at the beginning", 129, APPLIER,
