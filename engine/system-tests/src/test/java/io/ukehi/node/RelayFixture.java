@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -35,6 +36,8 @@ abstract class RelayFixture
     static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     final AtomicLong applied = new AtomicLong();
+    /** Where each applied command lay in its buffer. */
+    final List<Integer> offsets = Collections.synchronizedList(new ArrayList<>());
     final List<AutoCloseable> open = new ArrayList<>();
     TestCluster cluster;
     String driverName;
@@ -54,6 +57,7 @@ abstract class RelayFixture
             {
                 throw new IllegalStateException("a bug");
             }
+            offsets.add(offset);
             applied.incrementAndGet();
             onQuery(0, buffer, offset, length, reply);
         }

@@ -115,6 +115,21 @@ class RelayTest extends RelayFixture
     }
 
     @Test
+    void shouldPassOnCommandsThatWaitTogetherAsOneBlock()
+    {
+        final RelayProgram program = attach(0, "resumed 0");
+        program.command(1, "one");
+        program.expect("1 APPLIED one");
+
+        relay.cycle.lock();
+        LongStream.rangeClosed(2, 11).forEach(number -> program.command(number, "8 bytes."));
+        relay.cycle.unlock();
+
+        LongStream.rangeClosed(2, 11).forEach(number -> program.expect(number + " APPLIED 8 bytes."));
+        assertEquals(9 * 8, offsets.get(10) - offsets.get(1));
+    }
+
+    @Test
     void shouldNotTakeAConfirmOfAReplyThatWasNotSent()
     {
         final RelayProgram program = attach(7, "resumed 0");

@@ -1,5 +1,6 @@
 package io.ukehi.internal.snapshot;
 
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -8,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.internal.checksum.Crc32c;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.log.StorageException;
 import io.ukehi.sim.SimDisk;
@@ -15,8 +17,8 @@ import io.ukehi.sim.SimDiskFaults;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.CancellationException;
 import java.util.SplittableRandom;
+import java.util.concurrent.CancellationException;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -211,6 +213,24 @@ class SnapshotStoreTest
         assertTrue(filesOf(damaged, disk).size() > 2, "nothing of it is deleted");
         again.checkNewest();
         assertEquals(SnapshotOutput.Outcome.DURABLE, again.take(20, 5));
+    }
+
+    @Test
+    void shouldRefuseALaterVersionAndNotSetItAsideAsDamaged()
+    {
+        snapshots.take(10, 3);
+        snapshots.take(20, 5);
+        final String name = SnapshotFiles.stem(20, Snapshots.term(20)) + SnapshotFiles.MANIFEST;
+        final UnsafeBuffer manifest = new UnsafeBuffer(disk.contents(name));
+        manifest.putByte(8, (byte)99);
+        manifest.putInt(4, new Crc32c().compute(manifest, 8, manifest.getInt(12, LITTLE_ENDIAN) - 8), LITTLE_ENDIAN);
+        disk.put(name, manifest.byteArray());
+        final String[] files = disk.list();
+
+        final String refusal = assertThrows(StorageException.class, () -> new Snapshots(disk)).getMessage();
+
+        assertTrue(refusal.contains("has version 99"), refusal);
+        assertArrayEquals(files, disk.list());
     }
 
     @Test
