@@ -21,7 +21,7 @@ final class OnceMutants
                 "end = table.bytes.end();", "end = position;"),
             new Mutant("a key's repetition is applied again", 75, KEY_APPLIER,
                 "                repeat(session, record);\n            }\n            return false;",
-                "state.applyCommand(session, 0, offset, length); return true; } return false;"),
+                "return true; } return false;"),
             new Mutant("a key gives its reply to other bytes", 75, KEY_APPLIER,
                 "commandHash != table.commandHash(record)", "false"),
             new Mutant("a key is not barred when it is settled", 76, KEY_APPLIER,
