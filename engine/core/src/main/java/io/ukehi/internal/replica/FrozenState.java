@@ -39,6 +39,7 @@ final class FrozenState
     private final UnsafeBuffer description;
     private int sessionsWritten;
     private boolean isTaskOpen = true;
+    private boolean hasHadRoom;
     /** The kinds of records that are not completely written yet, in their order. */
     private final ArrayDeque<Integer> kinds = new ArrayDeque<>();
 
@@ -141,6 +142,12 @@ final class FrozenState
 
     private boolean writeState()
     {
+        // The task of a small state should see no refusal only because the first file is not open yet.
+        hasHadRoom |= writer.hasRoom();
+        if (!hasHadRoom)
+        {
+            return false;
+        }
         writer.isTimed = !applier.spotChecks().isTaskFaulty;
         final boolean isDone = runTask();
         writer.isTimed = false;
