@@ -263,11 +263,11 @@ class LogSubscriberTest
                 .maxCommandLength(4096).segmentLength(128 * 1024)
                 .snapshotEntries(500).snapshotTailEntries(0).snapshotLagEntries(0)).start();
             final UkehiNode leader = cluster.awaitLeader();
-            put(leader, "a", 4_000);
+            final List<Long> indexes = put(leader, "a", 4_000);
             while (!cluster.allHave(NodeCounters.Kind.FIRST_INDEX, 1_000))
             {
                 // A snapshot that is due while another one is written comes with later entries.
-                put(leader, "c", 100);
+                indexes.addAll(put(leader, "c", 100));
             }
             final KvStateMachine copy = new KvStateMachine();
             try (LogSubscriber subscriber = LogSubscriber.from(context(cluster, 1, 2, 3), 5))
@@ -279,13 +279,12 @@ class LogSubscriberTest
                 model.snapshots.clear();
                 copy.onStart();
                 model.loader = copy.onLoadSnapshot();
-                final List<Long> indexes = put(leader, "b", 10);
+                indexes.addAll(put(leader, "b", 10));
                 awaitLast(subscriber, indexes.getLast());
                 assertEquals(1, model.snapshots.size());
                 final long snapshotIndex = Long.parseLong(model.snapshots.getFirst().replace("5 ", ""));
                 assertTrue(snapshotIndex >= 1_000);
-                assertEquals(snapshotIndex + 1, model.indexes.getFirst());
-                assertEquals(indexes.getLast(), model.indexes.getLast());
+                assertEquals(indexes.stream().filter(index -> index > snapshotIndex).toList(), model.indexes);
             }
             finally
             {

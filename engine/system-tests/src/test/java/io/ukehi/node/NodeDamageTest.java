@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class NodeDamageTest
 {
     private static final String SEGMENT = "wal-00000000.seg";
-    private static final int VALUES = 200;
+    private static final int VALUES = 400;
 
     @TempDir
     private Path directory;
@@ -73,7 +73,7 @@ class NodeDamageTest
     void shouldReportADamagedEntryWhileItRunsAndCountItsRepair() throws Exception
     {
         try (TestCluster cluster = new TestCluster(directory, 3)
-            .settings(context -> context.maxCommandLength(1024).segmentLength(16 * 1024)))
+            .settings(context -> context.maxCommandLength(1024).segmentLength(28 * 1024)))
         {
             final int damaged = fill(cluster.start());
             flipBits(damaged);
