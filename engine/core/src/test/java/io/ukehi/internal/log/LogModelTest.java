@@ -30,14 +30,19 @@ class LogModelTest
     {
         for (long seed = SEED >= 0 ? SEED : 0; seed < (SEED >= 0 ? SEED + 1 : SEEDS); seed++)
         {
-            try
-            {
-                new Scenario(durability, seed).run();
-            }
-            catch (final AssertionError | RuntimeException ex)
-            {
-                throw new AssertionError(durability + ", seed " + seed + ": " + ex, ex);
-            }
+            run(durability, seed);
+        }
+    }
+
+    static void run(final Durability durability, final long seed)
+    {
+        try
+        {
+            new Scenario(durability, seed).run();
+        }
+        catch (final AssertionError | RuntimeException ex)
+        {
+            throw new AssertionError(durability + ", seed " + seed + ": " + ex, ex);
         }
     }
 

@@ -8,6 +8,7 @@ import io.ukehi.internal.log.SegmentedLog;
 import io.ukehi.internal.protocol.EntryType;
 import io.ukehi.internal.raft.Blocks;
 import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.raft.Findings;
 import io.ukehi.internal.raft.KeyTerms;
 import io.ukehi.internal.raft.PayloadRun;
 import io.ukehi.internal.storage.ScratchStorage;
@@ -77,7 +78,9 @@ class BlockApplierTest
             Member single = new Member(log, 0 == seed % 2, 1);
             Member inRuns = new Member(log, 0 == seed % 2, 0 == seed % 3 ? 7 : 1000))
         {
-            new Writer(log, single, new SplittableRandom(seed)).write();
+            final Writer writer = new Writer(log, single, new SplittableRandom(seed));
+            writer.write();
+            inRuns.skip(writer.skipped);
             inRuns.catchUp();
 
             assertEquals(0, single.continued);
@@ -95,6 +98,7 @@ class BlockApplierTest
     private static final class Writer
     {
         private final UnsafeBuffer payload = new UnsafeBuffer(new byte[512]);
+        private final List<SkippedCall> skipped = new ArrayList<>();
         private final SegmentedLog log;
         private final Member member;
         private final SplittableRandom random;
@@ -155,6 +159,12 @@ class BlockApplierTest
             final PayloadRun block = Blocks.of(type, session.id() + seldom(20), sequence, confirmed, bodies);
             assertTrue(log.append(type, term, token + 1, timeNs, block) > 0);
             token += block.count();
+            if (1 == seldom(4))
+            {
+                final long index = log.lastIndex() - random.nextInt(block.count());
+                skipped.add(new SkippedCall(index, SkippedCall.ALL, log.frameCrcAt(index)));
+                member.skip(skipped);
+            }
             member.catchUp();
             assertTrue(sequence <= next || session.lastSequence() < next, "a session takes only its next command");
             if (1 == seldom(10))
@@ -198,6 +208,11 @@ class BlockApplierTest
             applier.watchBy(this);
             applier.start();
             applier.frozen(isFrozen);
+        }
+
+        void skip(final List<SkippedCall> ofOperator)
+        {
+            applier.failedCalls().follow(new Findings(), ofOperator);
         }
 
         void catchUp()
