@@ -29,7 +29,7 @@ class DamagedBlocksTest
     private static final int[] BITS = {3, 8 * 5, 8 * 16, 8 * 41, 8 * 42 + 1, 8 * 44};
 
     @Parameter
-    private boolean isMapped;
+    boolean isMapped;
 
     private final SimDisk disk = new SimDisk();
     private final List<Frame> frames = new ArrayList<>();

@@ -314,7 +314,12 @@ final class ObservedLog implements RaftLog
         if (result > 0)
         {
             // Entries that damage had cut off may be part of the log again after the appended ones.
-            collect(lastIndex + 1, log.lastIndex());
+            final long first = lastIndex + 1;
+            collect(first, log.lastIndex());
+            if (null != node.recovery().fault() && node.recovery().fault().index() == first)
+            {
+                node.world().blocks().onEvent(FaultKind.REPAIRED_BLOCK, digests[(int)first]);
+            }
             node.ownTime().onReceived();
         }
         return result;
@@ -379,13 +384,7 @@ final class ObservedLog implements RaftLog
     @Override
     public boolean repairFrames(final EntryCursor entries)
     {
-        final long digest = digestAt(entries.index());
-        final boolean isRepaired = log.repairFrames(entries);
-        if (isRepaired)
-        {
-            node.world().blocks().onEvent(FaultKind.REPAIRED_BLOCK, digest);
-        }
-        return isRepaired;
+        return log.repairFrames(entries);
     }
 
     @Override

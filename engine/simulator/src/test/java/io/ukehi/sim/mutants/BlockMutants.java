@@ -64,7 +64,8 @@ final class BlockMutants
                 "(more(buffer, offset) > 0 && !isZero(buffer, offset + length - 32, 32) || " + IS_SUMMED + ")"),
             new Mutant("blocks: a repair stores only the first half", 142, "internal/log/FrameRepair",
                 "position - from, length);",
-                "position - from, EntryFrame.more(source, offset) > 0 ? length / 2 : length);"),
+                "position - from, EntryFrame.more(source, offset) > 0 ? length / 2 : length);")
+                .huntedBy("internal.log.RepairHunt"),
             new Mutant("blocks: a restore keeps the commands after its target", 142,
                 "internal/cli/offline/GroupRestore", List.of(
                     new Mutant.Edit("block.limit(entry.ordinal() + 1);", ""),
