@@ -1,7 +1,6 @@
 package io.ukehi.internal.raft;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
+import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.protocol.EntryType;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -32,7 +31,7 @@ public final class Blocks
 
         final PayloadRun run = new PayloadRun(bodies.size());
         final UnsafeBuffer buffer = new UnsafeBuffer(Arrays.copyOf(block.array(), block.position()));
-        assertTrue(run.ofBlock(buffer, 0, buffer.capacity(), headLength, bodies.size() - 1));
+        Invariant.check(run.ofBlock(buffer, 0, buffer.capacity(), headLength, bodies.size() - 1), "the block fits");
         return run;
     }
 }
