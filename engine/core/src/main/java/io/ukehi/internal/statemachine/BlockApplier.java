@@ -12,7 +12,7 @@ import java.util.function.BooleanSupplier;
 import org.agrona.DirectBuffer;
 
 /**
- * The one loop that applies commands, of whatever kind. The commands of a block share sender, term and time, so no
+ * Applies commands of every kind in a single loop. The commands of a block share sender, term and time, so no
  * session can expire between two of them, and no term can begin. The callers look for these events, and check the
  * session, only at the first command of a <b>run</b>. Replies are summed, counted and sent once for the run.
  * <p>
