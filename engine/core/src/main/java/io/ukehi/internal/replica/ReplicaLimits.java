@@ -24,7 +24,10 @@ public record ReplicaLimits(
     /** Entries applied in one cycle. */
     public static final int APPLY_LIMIT_DEFAULT = 16 * 1024;
 
-    /** Queries answered in one cycle, unless fewer entries are applied. */
+    /**
+     * The most queries that a member answers in one cycle, and the most entries that a leader applies. Replies leave at
+     * the end of the cycle, and their clients can then work while the leader goes on.
+     */
     static final int MAX_ANSWERS = 1024;
 
     /** Default of the maximum number of commands in flight. */

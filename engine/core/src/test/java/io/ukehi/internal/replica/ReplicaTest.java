@@ -28,6 +28,23 @@ class ReplicaTest extends ReplicaHarness
     }
 
     @Test
+    void shouldEndALeadersCycleEarlySoThatItsRepliesLeave()
+    {
+        applyLimit = ReplicaLimits.APPLY_LIMIT_DEFAULT;
+        pendingLimit = ReplicaLimits.PENDING_LIMIT_DEFAULT;
+        start(1, 0);
+        lead(1);
+        for (int i = 0; i <= ReplicaLimits.MAX_ANSWERS; i++)
+        {
+            propose(i + 1, "a");
+        }
+        cycle();
+        assertEquals(ReplicaLimits.MAX_ANSWERS, told.ends.size());
+        cycle();
+        assertEquals(ReplicaLimits.MAX_ANSWERS + 1, told.ends.size());
+    }
+
+    @Test
     void shouldReplayWhatWasCommittedBeforeItTakesPart()
     {
         for (int i = 1; i <= 10; i++)
