@@ -1,16 +1,21 @@
 package io.ukehi.kv;
 
+import io.ukehi.internal.observe.StateTime;
 import io.ukehi.internal.table.Arena;
 import io.ukehi.internal.table.Tree;
 import io.ukehi.internal.table.TreeRecord;
+import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Services;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Removes keys whose time to live is over. An index orders them by the cluster time at which they expire. One timer of
  * the engine is set to the first of them, removes one key, and is set again. So an entry that fires timers removes as
- * many keys as it may fire timers, however many expire at once. Owned by the duty-cycle thread; allocates nothing on
- * the heap.
+ * many keys as it may fire timers, however many expire at once.
+ * <p>
+ * That timer may be late. So a command first removes each expired key that it names, and reads leave such keys out. A
+ * query goes by the time of the last applied entry, not by a clock: a command in flight may still renew the key.
+ * Owned by the duty-cycle thread; allocates nothing on the heap.
  */
 final class KvExpiry
 {
@@ -27,6 +32,9 @@ final class KvExpiry
     /** Deadline of the timer; {@link #NEVER} if it is not set. */
     private long timerNs = NEVER;
     private boolean isChanged;
+    /** Keys that expire up to this time are gone for the present call; 0 under a version that still shows them. */
+    private long nowNs;
+    private boolean isCommand;
 
     KvExpiry(final KvStateMachine store)
     {
@@ -38,6 +46,52 @@ final class KvExpiry
     void start(final Services newServices)
     {
         services = newServices;
+    }
+
+    void beginCommand(final CommandHeader header)
+    {
+        isCommand = true;
+        nowNs = header.rulesVersion() >= KvStateMachine.WHOLE_LEASE_RULES ? header.clusterTimeNs() : 0;
+    }
+
+    void beginQuery(final int rulesVersion)
+    {
+        isCommand = false;
+        nowNs = rulesVersion >= KvStateMachine.WHOLE_LEASE_RULES && services instanceof final StateTime state ?
+            state.stateTimeNs() : 0;
+    }
+
+    boolean isExpired(final long record)
+    {
+        if (Arena.NULL == record || nowNs < timerNs)
+        {
+            return false;
+        }
+        final UnsafeBuffer chunk = arena.chunk(record);
+        final int offset = Arena.offset(record);
+        return TreeRecord.isExpiring(chunk, offset) && TreeRecord.expiryNs(chunk, offset) <= nowNs;
+    }
+
+    /** Whether the present call may remove keys. */
+    boolean isCommand()
+    {
+        return isCommand;
+    }
+
+    /** Removes up to so many of the keys that have expired first. Returns whether there was one. */
+    boolean removeExpired(final int maxCount)
+    {
+        int count = 0;
+        for (; count < maxCount && firstNs() <= nowNs; count++)
+        {
+            removeFirst();
+        }
+        return count > 0;
+    }
+
+    private void removeFirst()
+    {
+        store.remove(store.tree().locate(index.seek(0)));
     }
 
     /** Forgets all keys, because the arena was emptied. */
@@ -134,7 +188,7 @@ final class KvExpiry
         isChanged = true;
         if (index.size() > 0)
         {
-            store.remove(store.tree().locate(index.seek(0)));
+            removeFirst();
         }
         setTimer();
     }

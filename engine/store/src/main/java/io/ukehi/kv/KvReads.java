@@ -74,7 +74,7 @@ final class KvReads
     /** Answers a SCAN with the entries of its range, up to its limits. */
     void onScan(final long index, final Reply reply)
     {
-        long record = seek();
+        long record = skipExpired(seek());
         int room = Math.min(command.byteLimit, KvCodec.MAX_REPLY_LENGTH - KvCodec.REPLY_HEADER_LENGTH);
         if (Arena.NULL != record)
         {
@@ -97,10 +97,20 @@ final class KvReads
             putEntry(buffer, at, record);
             at += entryLength;
             count++;
-            record = tree.seekNext();
+            record = skipExpired(tree.seekNext());
         }
         KvCodec.putReplyHeader(buffer, KvStatus.OK, KvCodec.OP_SCAN, flags, count, index);
         reply.length(at);
+    }
+
+    private long skipExpired(final long first)
+    {
+        long record = first;
+        while (store.isExpired(record) && isInRange(record))
+        {
+            record = tree.seekNext();
+        }
+        return record;
     }
 
     /** The scan begins at the higher one of the key {@code from} and the prefix. */

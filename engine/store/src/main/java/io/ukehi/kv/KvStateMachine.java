@@ -60,9 +60,12 @@ public final class KvStateMachine implements StateMachine
     static final int NO_LOCK_RULES = 2;
     /**
      * First state machine version in which a lock lasts for its whole lease, is a key that expires then, and is safe
-     * from other writes.
+     * from other writes. Each key is then gone from the moment of its expiry, however late its timer is.
      */
     static final int WHOLE_LEASE_RULES = 3;
+
+    /** So many expired keys make room for the longest command. A store far above a lowered limit waits for timers. */
+    private static final int MAX_REMOVALS = KvCodec.MAX_COMMAND_LENGTH / ENTRY_OVERHEAD;
 
     // Digest of an empty store. It must not be 0, which means "no digest".
     private static final long EMPTY_DIGEST = 0x756B_6568_692D_6B76L;
@@ -89,6 +92,9 @@ public final class KvStateMachine implements StateMachine
     private final KvTransactions transactions = new KvTransactions(this, command);
     private final KvExpiry expiry = new KvExpiry(this);
     private final KvBlocks blocks = new KvBlocks(tree, finder, locks, expiry, walk);
+    private int versionInForce;
+    /** Whether the present command was refused for want of room. */
+    private boolean isFull;
     private long usedBytes = 0;
     private long hashSum = 0;
     /** Highest version of any record that was ever written. */
@@ -172,6 +178,12 @@ public final class KvStateMachine implements StateMachine
     }
 
     @Override
+    public void onRulesVersion(final int version)
+    {
+        versionInForce = version;
+    }
+
+    @Override
     public void onStart(final Services services)
     {
         starts.start();
@@ -220,6 +232,23 @@ public final class KvStateMachine implements StateMachine
             answer(reply, status, KvCodec.NO_VERSION);
             return;
         }
+        expiry.beginCommand(header);
+        execute(header, buffer, offset, length, reply);
+        // A refused command has changed nothing, so it can run again when expired keys have made room.
+        for (int count = 1; isFull && count <= MAX_REMOVALS && expiry.removeExpired(count); count *= 2)
+        {
+            command.wrap(buffer, offset, length);
+            execute(header, buffer, offset, length, reply);
+        }
+        expiry.setTimer();
+        walk.discard(SnapshotWalk.DISCARDS_PER_CHANGE);
+        arena.compact(blocks);
+    }
+
+    private void execute(
+        final CommandHeader header, final DirectBuffer buffer, final int offset, final int length, final Reply reply)
+    {
+        isFull = false;
         switch (command.op)
         {
             case KvCodec.OP_PUT -> store(locate(), header, reply);
@@ -236,9 +265,6 @@ public final class KvStateMachine implements StateMachine
             case KvCodec.OP_EXPIRY -> answer(reply, KvStatus.MALFORMED, KvCodec.NO_VERSION);
             default -> throw new IllegalStateException("the decoder has accepted the unknown operation " + command.op);
         }
-        expiry.setTimer();
-        walk.discard(SnapshotWalk.DISCARDS_PER_CHANGE);
-        arena.compact(blocks);
     }
 
     /** Frees some of the old values that an abandoned snapshot has left. */
@@ -266,6 +292,7 @@ public final class KvStateMachine implements StateMachine
             answer(reply, status, KvCodec.NO_VERSION);
             return true;
         }
+        expiry.beginQuery(versionInForce);
         switch (command.op)
         {
             case KvCodec.OP_GET -> reads.onGet(reply);
@@ -378,7 +405,7 @@ public final class KvStateMachine implements StateMachine
         }
     }
 
-    /** Returns the number of keys. */
+    /** Returns the number of keys that take memory. An expired key does so until it is removed, a moment later. */
     public long size()
     {
         return tree.size();
@@ -482,9 +509,25 @@ public final class KvStateMachine implements StateMachine
         }
     }
 
+    /** The record of the command's key, unless it has expired. */
     long locate()
     {
+        final long record = finder.find(command.buffer, command.keyOffset, command.keyLength);
+        if (!expiry.isExpired(record))
+        {
+            return record;
+        }
+        if (!expiry.isCommand())
+        {
+            return Arena.NULL;
+        }
+        remove(record);
         return finder.find(command.buffer, command.keyOffset, command.keyLength);
+    }
+
+    boolean isExpired(final long record)
+    {
+        return expiry.isExpired(record);
     }
 
     /** Whether a record is a held lock, which writes and deletions must leave alone. */
@@ -548,7 +591,8 @@ public final class KvStateMachine implements StateMachine
     /** Whether the store may grow by so many bytes. It may always shrink, even if it exceeds a lowered limit. */
     boolean hasRoomFor(final long growth)
     {
-        return growth <= 0 || usedBytes <= maxUsedBytes - growth;
+        isFull = growth > 0 && usedBytes > maxUsedBytes - growth;
+        return !isFull;
     }
 
     /** As {@link #set}, for a store that has room. */

@@ -2,6 +2,7 @@ package io.ukehi.kv;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import io.ukehi.internal.observe.StateTime;
 import io.ukehi.internal.os.DirectBuffers;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
@@ -11,7 +12,7 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Drives a key-value state machine as an applier would, one index after the other. */
-final class KvHarness implements CommandHeader, Reply, Services
+final class KvHarness implements CommandHeader, Reply, Services, StateTime
 {
     final KvStateMachine store;
     final KvReplyDecoder reply = new KvReplyDecoder();
@@ -210,6 +211,12 @@ final class KvHarness implements CommandHeader, Reply, Services
     public long fencingToken()
     {
         return (1L << 32) + index;
+    }
+
+    @Override
+    public long stateTimeNs()
+    {
+        return clusterTimeNs;
     }
 
     @Override

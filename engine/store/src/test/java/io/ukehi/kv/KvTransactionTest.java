@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -146,6 +147,59 @@ class KvTransactionTest
         assertEquals(KvStatus.OK, kv.get(bytes("a")));
         assertEquals(0, kv.expiryNs(bytes("a")));
         assertEquals(20, kv.expiryNs(bytes("c")));
+    }
+
+    /** Time passes in these tests, and no timer fires. */
+    @Test
+    void shouldShowNoExpiredKeyHoweverLateItsTimerIs()
+    {
+        kv.rulesVersion = KvStateMachine.WHOLE_LEASE_RULES;
+        kv.store.onRulesVersion(kv.rulesVersion);
+        kv.commit(new KvTransaction().put("a", "1", 10).put("b", "2", 11).put("c", "3", 10).put("d", "4", 10));
+        kv.clusterTimeNs = 10;
+
+        kv.scan(new byte[0], false, new byte[0], new byte[0], 10, 1000);
+        assertTrue(kv.reply.nextEntry());
+        assertArrayEquals(bytes("b"), kv.key());
+        assertFalse(kv.reply.nextEntry());
+        assertEquals(0, kv.expiryNs(bytes("a")));
+        assertEquals(11, kv.expiryNs(bytes("b")));
+        assertEquals(4, kv.store.size(), "a query removes nothing");
+        assertEquals(KvStatus.NOT_FOUND, kv.get(bytes("a")));
+        assertEquals(KvStatus.OK, kv.casAbsent(bytes("c"), bytes("5")));
+        assertEquals(KvStatus.CAS_MISMATCH, kv.commit(new KvTransaction().ifValue("d", "4").put("d", "6")));
+
+        kv.pass(1);
+        assertEquals(1, kv.store.size());
+        kv.get(bytes("c"));
+        assertArrayEquals(bytes("5"), kv.value());
+    }
+
+    @Test
+    void shouldGiveTheRoomOfExpiredKeysToAWrite()
+    {
+        kv.rulesVersion = KvStateMachine.WHOLE_LEASE_RULES;
+        int count = 0;
+        while (KvStatus.OK == kv.commit(new KvTransaction().put("key" + count, "1", 10)))
+        {
+            count++;
+        }
+        final byte[] value = new byte[800];
+        kv.clusterTimeNs = 9;
+        assertEquals(KvStatus.FULL, kv.put(bytes("long"), value));
+        kv.clusterTimeNs = 10;
+        assertEquals(KvStatus.OK, kv.put(bytes("long"), value));
+        assertEquals(KvStatus.FULL, kv.put(bytes("more"), value));
+        assertEquals(1, kv.store.size());
+    }
+
+    @Test
+    void shouldReplayTheLogOfAnEarlierVersionWithItsLateKeys()
+    {
+        kv.rulesVersion = KvStateMachine.NO_LOCK_RULES;
+        kv.commit(new KvTransaction().put("a", "1", 10));
+        kv.clusterTimeNs = 10;
+        assertEquals(KvStatus.CAS_MISMATCH, kv.casAbsent(bytes("a"), bytes("2")));
     }
 
     @Test

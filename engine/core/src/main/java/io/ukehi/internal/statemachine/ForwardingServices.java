@@ -1,11 +1,12 @@
 package io.ukehi.internal.statemachine;
 
 import io.ukehi.internal.observe.Lookahead;
+import io.ukehi.internal.observe.StateTime;
 import io.ukehi.statemachine.Services;
 import org.agrona.DirectBuffer;
 
 /** The engine's services, for a tool that stands between them and a state machine. */
-public class ForwardingServices implements Services, Lookahead.Host
+public class ForwardingServices implements Services, Lookahead.Host, StateTime
 {
     private final Services engine;
 
@@ -60,6 +61,12 @@ public class ForwardingServices implements Services, Lookahead.Host
     public void report(final Throwable problem)
     {
         engine.report(problem);
+    }
+
+    @Override
+    public long stateTimeNs()
+    {
+        return engine instanceof final StateTime time ? time.stateTimeNs() : 0;
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.ukehi.sim.world;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ukehi.internal.observe.StateTime;
 import io.ukehi.kv.KvReplyDecoder;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.kv.KvStatus;
@@ -15,6 +16,7 @@ import io.ukehi.statemachine.Services;
 import io.ukehi.statemachine.SessionEnd;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +27,7 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** The key-value store. This checks what transactions and expiry do to the watched keys, and what is published. */
-final class CheckedStore extends WrappedMachine implements Services
+final class CheckedStore extends WrappedMachine implements Services, StateTime
 {
     /** A query at which the state machine throws. */
     static final byte[] FAULTY_QUERY = "faulty query".getBytes(UTF_8);
@@ -72,6 +74,8 @@ final class CheckedStore extends WrappedMachine implements Services
     /** Key and value of each change; only the key if it was removed. */
     private final List<String> published = new ArrayList<>();
     private long index;
+    /** Whether a query is to show the expired keys too. */
+    private boolean isLooking;
 
     CheckedStore(final SimWorld world)
     {
@@ -116,11 +120,28 @@ final class CheckedStore extends WrappedMachine implements Services
             header.sessionId(), header.correlationId(), version()), buffer, offset, length, reply);
         if (null != transaction)
         {
-            final List<String> changes = transaction.applyTo(state, header.clusterTimeNs());
+            final List<String> changes = new ArrayList<>(removeExpired(state, header.clusterTimeNs()));
+            changes.addAll(transaction.applyTo(state, header.clusterTimeNs()));
+            Collections.sort(changes);
             Rule.check(state.equals(state()) &&
                 (isWatched ? changes : List.of()).equals(published.stream().sorted().toList()),
                 "a transaction makes and publishes all changes of one side", 0, index);
         }
+    }
+
+    /** A transaction names all watched keys, so it removes those whose timer is late. Returns them. */
+    private List<String> removeExpired(final Map<String, Long> state, final long timeNs)
+    {
+        final List<String> expired = state.keySet().stream().filter(key -> hasWholeLeases(world) &&
+            key.startsWith(WatchedTransaction.PREFIX) && state.get(key) > 0 && state.get(key) <= timeNs).toList();
+        expired.forEach(state::remove);
+        return expired;
+    }
+
+    @Override
+    public long stateTimeNs()
+    {
+        return isLooking ? 0 : ((StateTime)services).stateTimeNs();
     }
 
     @Override
@@ -173,7 +194,9 @@ final class CheckedStore extends WrappedMachine implements Services
             final String name = i < WatchedTransaction.KEYS ? WatchedTransaction.PREFIX + i : LockHolder.NAME;
             final UnsafeBuffer key = new UnsafeBuffer(name.getBytes(UTF_8));
             final int length = Watches.encodeExpiry(command, key);
+            isLooking = true;
             machine.onQuery(index, command, 0, length, answer);
+            isLooking = false;
             decoder.wrap(answer.buffer(0), 0, answer.length());
             if (KvStatus.OK == decoder.status())
             {
