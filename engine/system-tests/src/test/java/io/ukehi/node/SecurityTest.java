@@ -477,7 +477,12 @@ class SecurityTest
         final ClientIdentity[] owner = {null};
         final ClientHandler handler = (ClientHandler)Proxy.newProxyInstance(
             getClass().getClassLoader(), new Class<?>[]{ClientHandler.class},
-            (proxy, method, arguments) -> "sessionOwner".equals(method.getName()) ? owner[0] : null);
+            (proxy, method, arguments) -> switch (method.getName())
+            {
+                case "sessionOwner" -> owner[0];
+                case "hasSession" -> false;
+                default -> null;
+            });
         final UkehiClient client = own(UkehiClient.openForQueries(
             new ClientContext().aeron(aeron).endpoints("1=ipc").responseChannel("aeron:ipc")));
         await(() ->

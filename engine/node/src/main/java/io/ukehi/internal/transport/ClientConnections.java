@@ -219,14 +219,17 @@ final class ClientConnections implements AutoCloseable
      *
      * @param channel  that {@link ClientResponseChannel} has accepted.
      * @param identity null without security.
+     * @param isKnown  whether the client has a session. After a restart all such clients come at once, and their
+     *                 sessions would expire in a queue for the few half-open places. No flood can guess their ids.
      * @return false if the member has no memory for a stream to the client.
      */
-    boolean connect(final ClientRequest request, final String channel, final ClientIdentity identity)
+    boolean connect(
+        final ClientRequest request, final String channel, final ClientIdentity identity, final boolean isKnown)
     {
         ClientConnection connection = byId.get(request.clientId);
         if (null == connection || connection.egress().isLost() || !connection.egress().isTo(channel, request.streamId))
         {
-            if (null == connection && !canBeHalfOpen() || !budget.take())
+            if (null == connection && !isKnown && !canBeHalfOpen() || !budget.take())
             {
                 drops.increment(DropReason.NO_ROOM_TO_ANSWER);
                 refusedCount += null == connection ? 1 : 0;
@@ -238,8 +241,8 @@ final class ClientConnections implements AutoCloseable
             }
             if (null == connection)
             {
-                makePlace(identity);
-                connection = add(request.clientId, open(request, channel));
+                makePlace(identity, isKnown);
+                connection = add(request.clientId, open(request, channel), isKnown);
             }
             else
             {
@@ -283,9 +286,9 @@ final class ClientConnections implements AutoCloseable
         return halfOpen < config.halfOpenLimit || null != overdueHalfOpen();
     }
 
-    private void makePlace(final ClientIdentity identity)
+    private void makePlace(final ClientIdentity identity, final boolean isKnown)
     {
-        if (all.size() >= placesFor(identity) || halfOpen >= config.halfOpenLimit)
+        if (all.size() >= placesFor(identity) || !isKnown && halfOpen >= config.halfOpenLimit)
         {
             final ClientConnection overdue = overdueHalfOpen();
             Invariant.check(null != overdue, "a client without a place is refused", all.size());
@@ -306,11 +309,12 @@ final class ClientConnections implements AutoCloseable
         return null != oldest && nowNs - oldest.sinceNs >= halfOpenTimeNs ? oldest : null;
     }
 
-    private ClientConnection add(final long clientId, final Outlet egress)
+    private ClientConnection add(final long clientId, final Outlet egress, final boolean isKnown)
     {
         final ClientConnection connection =
             new ClientConnection(clientId, new ClientOutbox(clientId, egress, encoder, pool, queryRoom), nowNs);
-        halfOpen++;
+        connection.isEstablished = isKnown;
+        halfOpen += isKnown ? 0 : 1;
         connection.listIndex = all.size();
         all.add(connection);
         byId.put(clientId, connection);

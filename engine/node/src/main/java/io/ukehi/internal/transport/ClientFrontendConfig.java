@@ -45,8 +45,8 @@ public final class ClientFrontendConfig
     /** Greatest number of publications to clients without a connection. */
     public int statusChannelLimit = 8;
     /**
-     * Greatest number of clients that have sent only Connect. A client sends more as soon as it gets an answer. So
-     * these places are enough for many at once, and few enough that a flood of Connects costs the others little.
+     * Greatest number of clients without a session that have sent only Connect. A client sends more as soon as it gets
+     * an answer. So these places are enough for many, and few enough that a flood of Connects costs the others little.
      */
     public int halfOpenLimit = 16;
     /** Tells before each new publication to a client whether the process has room for it. */

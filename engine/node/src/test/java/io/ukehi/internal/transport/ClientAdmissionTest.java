@@ -213,6 +213,23 @@ class ClientAdmissionTest extends FrontendTest
     }
 
     @Test
+    void shouldLetAllClientsWithSessionsReturnAtOnce()
+    {
+        harness.close();
+        final ClientFrontendConfig config = ClientFrontendHarness.config();
+        config.sessionLimit = 5;
+        config.halfOpenLimit = 1;
+        harness = new ClientFrontendHarness(driver, config);
+        harness.handler.firstWithSession = 7;
+        harness.connected(7, true);
+        harness.connected(5, true);
+        harness.connected(8, true);
+        harness.connected(9, false);
+        assertEquals(4, harness.frontend.sessionCount());
+        assertEquals(0, harness.frontend.refusedCount() + harness.frontend.halfOpenCount());
+    }
+
+    @Test
     void shouldHaveFewPlacesForThoseThatOnlyConnect()
     {
         harness.close();

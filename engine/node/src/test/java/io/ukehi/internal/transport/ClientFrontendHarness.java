@@ -63,6 +63,13 @@ final class ClientFrontendHarness implements AutoCloseable
         int laterCount;
         long laterFrom;
         RuntimeException thrown;
+        long firstWithSession = Long.MAX_VALUE;
+
+        @Override
+        public boolean hasSession(final long clientId)
+        {
+            return clientId >= firstWithSession;
+        }
 
         @Override
         public ReplyCode onCommand(final ClientRequest command)
