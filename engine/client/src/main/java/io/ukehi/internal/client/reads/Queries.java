@@ -17,6 +17,7 @@ import io.ukehi.internal.client.link.Member;
 import io.ukehi.internal.client.link.Members;
 import io.ukehi.internal.client.link.RequestPublisher;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.NanoClock;
@@ -29,6 +30,10 @@ import org.agrona.concurrent.NanoClock;
  */
 public final class Queries
 {
+    /** How long a member is passed over after a refusal, which costs little, and after a silence, which costs much. */
+    private static final long REFUSED_NS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long OUTRUN_NS = TimeUnit.SECONDS.toNanos(5);
+
     private final Members members;
     private final ClientPort port;
     private final RequestPublisher requests;
@@ -156,7 +161,7 @@ public final class Queries
         return isSent;
     }
 
-    /** The given member, or else one that can be reached: the leader only if there is no other. */
+    /** The given member, or else one that can be reached: the leader only if no other can answer. */
     private Member choose(final int memberId, final long correlationId)
     {
         if (Members.ANY != memberId)
@@ -168,21 +173,25 @@ public final class Queries
             }
             return member;
         }
-        Member holder = null;
+        Member fallback = null;
         Member member = nextMember;
         for (int i = 0; i < members.count(); i++, member = members.after(member))
         {
             if (member != leader.member() && member.isExpected && member.isConnected() && !clusters.isForeign(member) &&
                 !member.hasOtherVersion())
             {
-                if (!holders.has(correlationId, member))
+                if (!member.isPassedOver && !holders.has(correlationId, member))
                 {
                     return member;
                 }
-                holder = member;
+                fallback = null == fallback || holders.has(correlationId, fallback) ? member : fallback;
             }
         }
-        return null != holder ? holder : leader.isFound() ? leader.member() : nextMember;
+        if (leader.isFound() && (null == fallback || !holders.has(correlationId, leader.member())))
+        {
+            return leader.member();
+        }
+        return null != fallback ? fallback : nextMember;
     }
 
     /** Why a query cannot be sent to a member now; 0 if it can. */
@@ -213,6 +222,14 @@ public final class Queries
         if (QueryCode.ANSWERED == code)
         {
             onAnswered(id, from);
+        }
+        else if (from == leader.member())
+        {
+            endPassingOver(from);
+        }
+        else if (null != from && isOfMember(code))
+        {
+            passOver(from, REFUSED_NS);
         }
         if (!outstanding.contains(id) && !ofCalls.contains(id))
         {
@@ -249,6 +266,37 @@ public final class Queries
             from.answeredQueryId = correlationId;
             from.answeredQueryNs = polledNs;
         }
+        endPassingOver(from);
+        for (final Member member : members.all())
+        {
+            // The leader is asked last.
+            if (from == leader.member() && member != from && holders.has(correlationId, member))
+            {
+                passOver(member, OUTRUN_NS);
+            }
+        }
+    }
+
+    /** Whether another member may know better. An overload of the followers must not move on to the leader. */
+    private static boolean isOfMember(final QueryCode refusal)
+    {
+        return QueryCode.REJECTED_NO_LEADER == refusal || QueryCode.REJECTED_RECOVERING == refusal ||
+            QueryCode.REJECTED_TOO_STALE == refusal || QueryCode.REJECTED_STATES_DIFFER == refusal;
+    }
+
+    private void endPassingOver(final Member heard)
+    {
+        for (final Member member : members.all())
+        {
+            member.isPassedOver &= member != heard && polledNs - member.passedOverToNs < 0;
+        }
+    }
+
+    /** Time alone does not end this, or a program that waits between its attempts would never reach the leader. */
+    private void passOver(final Member member, final long lengthNs)
+    {
+        member.isPassedOver = true;
+        member.passedOverToNs = polledNs + lengthNs;
     }
 
     private void end(final long correlationId)
