@@ -110,6 +110,8 @@
         <field name="lastIndex" id="11" type="Index" description="Last index in the follower's log, durable or not; only a hint for the leader"/>
         <field name="conflictIndex" id="12" type="Index" description="REJECTED: the index at which the leader should next look for a match"/>
         <field name="conflictTerm" id="13" type="Term" description="REJECTED: term of the follower's entry at prevIndex; -1 if it has none there"/>
+        <field name="appliedIndex" id="15" type="Index" description="Last entry that the follower has applied"/>
+        <field name="pace" id="16" type="int32" description="Entries that the follower can apply in a second; 0 while it cannot apply those that it lacks"/>
         <field name="kind" id="14" type="AckKind"/>
         <field name="identity" id="100" type="Identity"/>
         <field name="senderRunId" id="101" type="RunId"/>

@@ -94,7 +94,7 @@ final class NodeAdmin
         {
             case TAKE_SNAPSHOT -> answer.onEnded(replica.takeSnapshot() ? AdminCode.STARTED : AdminCode.UNSUPPORTED);
             case STEP_DOWN -> answer.onEnded(raft.stepDown() ? AdminCode.STARTED : AdminCode.NOT_LEADER);
-            case TRANSFER_LEADERSHIP -> answer.onEnded(transferTo(targetId));
+            case TRANSFER_LEADERSHIP -> transfer(targetId, answer);
             case ADD_MEMBER, ADD_LEARNER, REMOVE_MEMBER, REPLACE_MEMBER, PROMOTE_MEMBER ->
                 changes.change(operation, targetId, member, clock.nanoTime(), answer);
             case HOLD_RULES_VERSION -> versions.hold(clock.nanoTime(), answer);
@@ -117,6 +117,20 @@ final class NodeAdmin
         answer.onEnded(code);
     }
 
+    private void transfer(final int targetId, final Answer answer)
+    {
+        final AdminCode code = transferTo(targetId);
+        if (AdminCode.NO_SUCH_MEMBER == code && raft.isBehind(targetId) && raft.configuration().isVoter(targetId))
+        {
+            answer.onEnded(AdminCode.NOT_CAUGHT_UP, "member " + targetId + " has too many entries to apply, and " +
+                "clients would wait for that: try again when \"ukehi status\" shows that it has caught up");
+        }
+        else
+        {
+            answer.onEnded(code);
+        }
+    }
+
     private AdminCode transferTo(final int targetId)
     {
         if (Role.LEADER != raft.role())
@@ -128,7 +142,7 @@ final class NodeAdmin
             return raft.isTransferringTo(targetId) ? AdminCode.STARTED : AdminCode.BUSY;
         }
         final boolean isBegun = nodeId == targetId ||
-            (ANYBODY == targetId ? raft.transferLeadership() : raft.transferLeadership(targetId));
+            (ANYBODY == targetId ? raft.transferLeadershipToAnybody() : raft.transferLeadership(targetId));
         return isBegun ? AdminCode.STARTED : AdminCode.NO_SUCH_MEMBER;
     }
 

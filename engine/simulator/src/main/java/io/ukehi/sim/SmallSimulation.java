@@ -5,7 +5,9 @@ import io.ukehi.sim.scenario.archives.Archives;
 import io.ukehi.sim.scenario.disasters.Disasters;
 import io.ukehi.sim.scenario.histories.Histories;
 import io.ukehi.sim.scenario.mixups.MixUps;
+import io.ukehi.sim.scenario.overloads.Laggards;
 import io.ukehi.sim.scenario.overloads.Overloads;
+import io.ukehi.sim.scenario.overloads.TimerFloods;
 import io.ukehi.sim.scenario.procedures.Procedures;
 import io.ukehi.sim.scenario.reboots.Reboots;
 import io.ukehi.sim.scenario.restores.Restores;
@@ -33,7 +35,9 @@ enum SmallSimulation
     DISASTERS(Disasters::new, 4, 1),
     SIZES(Sizes::new, 4, 2),
     SUCCESSIONS(Successions::new, 4, 3),
-    MIX_UPS(MixUps::new);
+    MIX_UPS(MixUps::new),
+    LAGGARDS(Laggards::new, 4, 0),
+    TIMER_FLOODS(TimerFloods::new, 10, 7);
 
     private final LongFunction<Simulation> factory;
     private final int seedsPerRun;

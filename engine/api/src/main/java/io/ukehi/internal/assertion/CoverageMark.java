@@ -165,6 +165,8 @@ public enum CoverageMark
     SNAPSHOT_SENT_TO_SUBSCRIBER,
     /** A damaged entry is replaced by a peer's copy. */
     ENTRY_REPAIRED,
+    /** A new leader hands leadership over because it has too much to apply. */
+    LAGGING_LEADER_GIVES_WAY,
     /** A leader hands leadership over because its disk is slow. */
     SLOW_DISK_LEADER_GIVES_WAY,
     /** A leader whose disk is full hands leadership to a voter that has room. */

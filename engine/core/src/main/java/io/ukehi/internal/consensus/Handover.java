@@ -6,7 +6,11 @@ import io.ukehi.internal.raft.Message;
 /**
  * Hands leadership to another voter (thesis 3.10): brings it up to date while commands wait, and asks it to stand at
  * once. After an election timeout the leader gives up and accepts commands again. It does so on request, and by itself
- * when its disk is slow or full and another voter is better suited.
+ * when its disk is slow or full and another voter is better suited. The target must not be behind
+ * ({@link Readiness}), unless this node must leave.
+ * <p>
+ * A member that is behind may win an election, and may be the only one that can. It then gives way to a ready voter,
+ * which takes a few round trips.
  */
 final class Handover
 {
@@ -19,6 +23,9 @@ final class Handover
     private long askDueNs;
     private long giveWayNs;
     private boolean hasAsked;
+    /** The end of the log when this term began, and whether the state has passed it. */
+    private long inheritedIndex;
+    private boolean isServing;
     /** Until then the target is not asked while readers still wait for messages. */
     private long patienceEndNs;
 
@@ -33,6 +40,8 @@ final class Handover
     {
         target = NO_TARGET;
         hasAsked = false;
+        inheritedIndex = state.log.lastIndex();
+        isServing = false;
         state.disk.begin();
         giveWayNs = state.nowNs();
     }
@@ -60,10 +69,14 @@ final class Handover
             CoverageMark.TRANSFER_GIVEN_UP.hit();
             target = NO_TARGET;
         }
+        if (!isServing)
+        {
+            giveWayIfBehind();
+        }
         if (state.disk.isSlowNow() && state.nowNs() - giveWayNs >= 0)
         {
             final Replicator successor = successor(false);
-            if (null != successor && successor.isFit() && toSuccessor())
+            if (null != successor && successor.isFit() && toSuccessor(false))
             {
                 CoverageMark.SLOW_DISK_LEADER_GIVES_WAY.hit();
                 // Commands wait during a transfer, also during one that fails.
@@ -81,11 +94,35 @@ final class Handover
         }
     }
 
-    /** Begins to hand over. Returns false if the target is no voter among the peers, or a transfer is in progress. */
+    private void giveWayIfBehind()
+    {
+        isServing = state.readiness.appliedIndex > inheritedIndex;
+        Replicator best = null;
+        for (int i = 0; !isServing && i < state.membership.peerCount(); i++)
+        {
+            final Replicator peer = replicators.of(state.membership.peer(i));
+            if (mayLead(i, true) && (null == best || peer.readiness.appliedIndex > best.readiness.appliedIndex))
+            {
+                best = peer;
+            }
+        }
+        if (null != best && best.isAhead() && to(best.peerId))
+        {
+            CoverageMark.LAGGING_LEADER_GIVES_WAY.hit();
+        }
+    }
+
+    /** Begins to hand over. Returns false if the target is no ready voter, or a transfer is in progress. */
     boolean to(final int targetId)
     {
         final int position = state.membership.positionOf(targetId);
-        if (NO_TARGET != target || position < 0 || !state.membership.isVoter(position))
+        return position >= 0 && state.membership.isVoter(position) && !replicators.of(targetId).isBehind() &&
+            beginTo(targetId);
+    }
+
+    private boolean beginTo(final int targetId)
+    {
+        if (isInFlight())
         {
             return false;
         }
@@ -99,11 +136,25 @@ final class Handover
     /**
      * Hands leadership to a better voter. Returns false if no voter has all committed entries, because waiting for one
      * would not help.
+     *
+     * @param mustLeave whether a voter that is behind is better than none, because this node cannot go on.
      */
-    boolean toSuccessor()
+    boolean toSuccessor(final boolean mustLeave)
     {
         final Replicator successor = successor(false);
-        return null != successor && successor.matchIndex() >= state.commitIndex() && to(successor.peerId);
+        return null != successor && (mustLeave || !successor.isBehind()) && isAnyComplete() &&
+            beginTo(successor.peerId);
+    }
+
+    /** The successor may lack the last few entries, while a voter that is behind has stored them. */
+    private boolean isAnyComplete()
+    {
+        boolean isAny = false;
+        for (int i = 0; i < state.membership.peerCount(); i++)
+        {
+            isAny |= mayLead(i, false) && replicators.of(state.membership.peer(i)).matchIndex() >= state.commitIndex();
+        }
+        return isAny;
     }
 
     /** Asks the target to stand when it has the whole log. */
@@ -117,7 +168,7 @@ final class Handover
         }
     }
 
-    /** Asks the voter with the most complete log to stand at once. This only saves the wait for a timeout. */
+    /** Asks the best voter to stand at once. This only saves the wait for a timeout. */
     void leave()
     {
         final Replicator successor = successor(false);
@@ -140,8 +191,7 @@ final class Handover
         for (int i = 0; i < state.membership.peerCount(); i++)
         {
             final Replicator peer = replicators.of(state.membership.peer(i));
-            if (state.membership.isVoter(i) && peer.isAnswering() &&
-                !(isForRoom && state.peers.of(peer.peerId).isDiskFull) && (null == best || isBetter(peer, best)))
+            if (mayLead(i, isForRoom) && (null == best || isBetter(peer, best)))
             {
                 best = peer;
             }
@@ -149,9 +199,23 @@ final class Handover
         return best;
     }
 
-    /** The disk decides between peers that have all committed entries; then the log, then the newest answer. */
+    private boolean mayLead(final int position, final boolean needsRoom)
+    {
+        final Replicator peer = replicators.of(state.membership.peer(position));
+        return state.membership.isVoter(position) && peer.isAnswering() && peer.isVouching &&
+            !(needsRoom && state.peers.of(peer.peerId).isDiskFull);
+    }
+
+    /**
+     * The state decides if a peer is behind. Then the disk, between peers that have all committed entries; then the
+     * log, then the newest answer.
+     */
     private boolean isBetter(final Replicator peer, final Replicator other)
     {
+        if (peer.isBehind() || other.isBehind())
+        {
+            return !peer.isBehind() || other.isBehind() && peer.readiness.appliedIndex > other.readiness.appliedIndex;
+        }
         if (peer.isFit() != other.isFit() && Math.min(peer.matchIndex(), other.matchIndex()) >= state.commitIndex())
         {
             return peer.isFit();

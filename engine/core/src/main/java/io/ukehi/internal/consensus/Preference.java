@@ -1,9 +1,10 @@
 package io.ukehi.internal.consensus;
 
 /**
- * Hands leadership to a voter of a higher priority when that one has all committed entries and a healthy disk. Among
- * equal priorities, the voter whose {@link RaftConfig#turn turn} it is comes first. This class attempts a transfer only
- * from time to time, because commands wait during a transfer, also during one that fails.
+ * Hands leadership to a voter of a higher priority when that one has all committed entries, is not behind ({@link
+ * Readiness}), and has a healthy disk. Among equal priorities, the voter whose {@link RaftConfig#turn turn} it is comes
+ * first. This class attempts a transfer only from time to time, because commands wait during a transfer, also during
+ * one that fails.
  */
 final class Preference
 {

@@ -46,6 +46,7 @@ final class RaftState
     final ClusterLimits clusterLimits;
     final DiskWatch disk;
     final Findings findings = new Findings();
+    final Readiness readiness = new Readiness();
     /** Correction of this node's wall clock, towards the median of all members. */
     long wallCorrectionNs;
     /** Bytes of chunks sent to all peers. */
@@ -205,6 +206,8 @@ final class RaftState
         message.matchIndex = 0;
         message.conflictIndex = 0;
         message.conflictTerm = 0;
+        message.appliedIndex = readiness.appliedIndex;
+        message.pace = readiness.pace;
         return message;
     }
 

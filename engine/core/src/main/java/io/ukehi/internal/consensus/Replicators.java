@@ -173,6 +173,23 @@ final class Replicators
         return isRemembered ? state.ageNs(sentNs[(int)round & REMEMBERED - 1]) : Long.MAX_VALUE;
     }
 
+    /** As {@link Raft#readiestFollower}. */
+    Readiness readiest(final long lengthNs)
+    {
+        Readiness best = null;
+        for (int i = 0; i < replicators.length; i++)
+        {
+            final Readiness readiness = replicators[i].readiness;
+            values[i] = replicators[i].isAnswering() && replicators[i].isVouching ? 1 : 0;
+            if (values[i] > 0 && state.membership.isVoter(i) && readiness.pace > 0 &&
+                (null == best || readiness.reachWithin(lengthNs) > best.reachWithin(lengthNs)))
+            {
+                best = readiness;
+            }
+        }
+        return state.membership.reached(values, 0) > 0 ? best : null;
+    }
+
     /** The replicator of a peer; null if the id is no peer's. */
     Replicator of(final int peerId)
     {

@@ -56,6 +56,7 @@ final class SegmentSupply implements AutoCloseable
     /** For the flusher: files of earlier segments are deleted or reused. */
     long heldFrom;
     private volatile LogSegment ready;
+    private boolean wasMissing;
     /** Used bytes of the active segment. Written by the duty cycle. */
     private volatile int usedLength;
     /** Prepared bytes of the next segment. Written by the flusher. */
@@ -73,11 +74,18 @@ final class SegmentSupply implements AutoCloseable
         this.nextSequence = nextSequence;
     }
 
+    /** The duty cycle asks whether the segment that it could not take is still missing. */
+    boolean isAwaited()
+    {
+        return wasMissing && null == ready;
+    }
+
     /** The duty cycle takes the prepared segment. Null if none is ready; the flusher then prepares it at full speed. */
     LogSegment take()
     {
         final LogSegment segment = ready;
-        if (null == segment)
+        wasMissing = null == segment;
+        if (wasMissing)
         {
             usedLength = config.segmentLength;
             return null;

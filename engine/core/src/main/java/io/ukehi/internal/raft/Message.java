@@ -28,7 +28,8 @@ public final class Message
 
         /**
          * Answers the leader: {@link #ackKind}, {@link #sequence}, {@link #heartbeatSequence}, {@link #runId},
-         * {@link #matchIndex}, {@link #lastIndex}, {@link #conflictIndex} and {@link #conflictTerm}.
+         * {@link #matchIndex}, {@link #lastIndex}, {@link #conflictIndex}, {@link #conflictTerm},
+         * {@link #appliedIndex} and {@link #pace}.
          */
         ACK,
 
@@ -118,6 +119,9 @@ public final class Message
     public long conflictIndex;
     /** REJECTED: term at the previous index, {@link RaftLog#UNKNOWN_TERM} if it is not held. */
     public long conflictTerm;
+    /** The last entry that the sender has applied, and how many it can apply in a second. */
+    public long appliedIndex;
+    public int pace;
     /** 1 or greater, used once by each process. */
     public long requestId;
     public long index;

@@ -1,6 +1,7 @@
 package io.ukehi.internal.replica;
 
 import io.ukehi.internal.timing.CallCost;
+import io.ukehi.internal.timing.RecentCount;
 
 /**
  * Limits the commands that a leader has accepted and not applied to what its state machine can apply soon. The log
@@ -12,6 +13,9 @@ import io.ukehi.internal.timing.CallCost;
  * number of recently applied commands only by {@link #UNPROVEN}, and doubles in each round trip from there.
  * <p>
  * A sender may always have its equal share in flight, and at least one command, even if others have filled the window.
+ * But its commands may be slow where those of the others were cheap. So it begins with {@link #FIRST_OF_SENDER}, and
+ * may then have a multiple of its recently applied ones.
+ * <p>
  * Duty-cycle thread; allocates nothing.
  */
 final class ApplyWindow
@@ -20,20 +24,26 @@ final class ApplyWindow
     static final long TARGET_NS = 50_000_000;
 
     private static final int UNPROVEN = 1024;
+    /** A second of the slowest commands that the manual allows. A burst of 1,000 cheap ones takes four round trips. */
+    private static final int FIRST_OF_SENDER = 32;
+    private static final int GROWTH_OF_SENDER = 3;
     /** A longer commit has waited for an election or a repair. */
     private static final long MAX_COMMIT_NS = 1_000_000_000;
     private static final int COMMIT_SAMPLES = 8;
 
     private final CallCost cost;
     private int size = Integer.MAX_VALUE;
+    private long hardLimit = Long.MAX_VALUE;
     private long commitNs;
     /** The entry whose commit is being timed, and since when; 0 for none. */
     private long timedIndex;
     private long timedNs;
-    /** When the present period began, the applied index then, and the number of entries of the period before. */
+    private long lengthNs = TARGET_NS;
+    /** A period lasts for {@link #lengthNs}. The first cycle begins the first one. */
+    private long period;
     private long periodNs;
-    private long periodIndex;
-    private long periodCount;
+    private final RecentCount recent = new RecentCount();
+    private long countedIndex;
 
     ApplyWindow(final CallCost cost)
     {
@@ -49,25 +59,61 @@ final class ApplyWindow
             timedIndex = lastIndex > commitIndex ? lastIndex : 0;
             timedNs = nowNs;
         }
-        final long lengthNs = TARGET_NS + 2 * commitNs;
-        if (Math.abs(nowNs - periodNs) >= lengthNs)
+        lengthNs = TARGET_NS + 2 * commitNs;
+        recent.add(period, appliedIndex - countedIndex);
+        countedIndex = appliedIndex;
+        if (!isTimed() || Math.abs(nowNs - periodNs) >= lengthNs)
         {
-            periodCount = appliedIndex - periodIndex;
-            periodIndex = appliedIndex;
+            period++;
             periodNs = nowNs;
         }
-        size = (int)Math.min(cost.countWithin(lengthNs), UNPROVEN + periodCount + appliedIndex - periodIndex);
+        size = (int)Math.min(cost.countWithin(lengthNs), UNPROVEN + recent.in(period));
+    }
+
+    /**
+     * @param halvings of the size, down to one command for each sender.
+     * @param limit    of the commands of all senders, perhaps 0. A quarter of it is left to those below their share.
+     */
+    void narrow(final int halvings, final long limit)
+    {
+        hardLimit = limit;
+        size = Math.clamp(limit - limit / 4, 1, Math.max(1, size >> halvings));
+    }
+
+    boolean isTimed()
+    {
+        return period > 0;
+    }
+
+    /** The time of the work that the window holds. */
+    long lengthNs()
+    {
+        return lengthNs;
+    }
+
+    /** The usual time from an append to its commit. */
+    long commitNs()
+    {
+        return commitNs;
+    }
+
+    /** So many commands of a sender were applied. */
+    void onApplied(final RecentCount ofSender, final int count)
+    {
+        ofSender.add(period, count);
     }
 
     /**
      * Whether a sender may add a command.
      *
+     * @param applied  its recent commands.
      * @param ofSender the commands that it has in flight.
      * @param ofAll    those of all senders.
      * @param sessions the number of sessions. The embedding program is one more sender.
      */
-    boolean admits(final long ofSender, final long ofAll, final int sessions)
+    boolean admits(final RecentCount applied, final long ofSender, final long ofAll, final int sessions)
     {
-        return ofAll < size || ofSender * (sessions + 1) < size;
+        final boolean isProven = !isTimed() || ofSender < FIRST_OF_SENDER + GROWTH_OF_SENDER * applied.in(period);
+        return isProven && ofAll < hardLimit && (ofAll < size || ofSender * (sessions + 1) < size);
     }
 }

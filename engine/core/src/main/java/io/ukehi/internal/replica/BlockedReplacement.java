@@ -21,7 +21,7 @@ final class BlockedReplacement
         {
             sinceNs = nowNs;
         }
-        else if (nowNs - sinceNs > TIMEOUTS * raft.longestTimeoutNs() && raft.transferLeadership())
+        else if (nowNs - sinceNs > TIMEOUTS * raft.longestTimeoutNs() && raft.transferLeadershipToAnybody())
         {
             // Commands wait during a transfer, so a failed one is not repeated at once.
             sinceNs = nowNs;

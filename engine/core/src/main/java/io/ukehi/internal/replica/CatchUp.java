@@ -13,6 +13,7 @@ public final class CatchUp
 
     static final long PERIOD_NS = 1_000_000_000L;
 
+    private static final long STALL_NS = 50_000_000;
     private static final int PERCENT = 100;
     /** A pace is a moving average over about this many periods. */
     private static final int PACE_PERIODS = 4;
@@ -25,6 +26,10 @@ public final class CatchUp
     private long seconds;
     private long committedIndex;
     private long soughtIndex;
+    /** The applied index, and when it has last moved or had no need to. */
+    private long movedIndex;
+    private long movedNs;
+    private boolean isStalled;
     private boolean hasPeriod;
     private long periodNs;
     /** What was left at the beginning of the period, and its decrease in a second: entries, or else percent. */
@@ -46,6 +51,9 @@ public final class CatchUp
         committedIndex = Math.max(committedIndex, Math.max(commitIndex, leaderIndex));
         entries = Math.max(0, committedIndex - appliedIndex);
         isBehind &= entries > 0;
+        movedNs = 0 == entries || appliedIndex != movedIndex ? nowNs : movedNs;
+        movedIndex = appliedIndex;
+        isStalled = nowNs - movedNs > STALL_NS;
         if (hasPeriod && nowNs - periodNs < PERIOD_NS)
         {
             return;
@@ -75,6 +83,12 @@ public final class CatchUp
     boolean isUpToDate()
     {
         return hasReachedLeader && !isBehind;
+    }
+
+    /** Whether the state lacks committed entries, and has not come closer for a moment. */
+    boolean isStalled()
+    {
+        return isStalled;
     }
 
     /** Committed entries that the state lacks; 0 unless the member is behind. */

@@ -11,6 +11,7 @@ import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.statemachine.CommandApplier;
 import io.ukehi.internal.statemachine.QueryFailure;
 import io.ukehi.internal.timing.CycleBudget;
+import io.ukehi.raft.Role;
 import io.ukehi.statemachine.QueryFailedException;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
@@ -69,6 +70,7 @@ final class PendingReads
     private final Raft raft;
     private final CommandApplier applier;
     private final Checks checks;
+    private final CatchUp catchUp;
     private final ReplicaListener listener;
     private final int limit;
     private final CycleBudget budget;
@@ -109,6 +111,7 @@ final class PendingReads
      * @param raft        tells what is committed.
      * @param applier     asks the state machine.
      * @param checks      tell whether the state may be shown.
+     * @param catchUp     tells how far the state is behind.
      * @param listener    called once for every accepted query.
      * @param limit       greatest number of queries that are answered in a cycle, for each ring.
      * @param queueLength of each ring in bytes, a power of two. A query may have an eighth of it.
@@ -117,6 +120,7 @@ final class PendingReads
         final Raft raft,
         final CommandApplier applier,
         final Checks checks,
+        final CatchUp catchUp,
         final ReplicaListener listener,
         final int limit,
         final int queueLength)
@@ -124,6 +128,7 @@ final class PendingReads
         this.raft = raft;
         this.applier = applier;
         this.checks = checks;
+        this.catchUp = catchUp;
         this.listener = listener;
         this.limit = limit;
         this.budget = applier.budget();
@@ -198,6 +203,10 @@ final class PendingReads
         final int offset,
         final int length)
     {
+        if (isFarBehind())
+        {
+            return QueryCode.REJECTED_TOO_STALE;
+        }
         final long ticket = raft.askReadIndex();
         if (Refusal.NOT_LEADER.is(ticket))
         {
@@ -205,6 +214,13 @@ final class PendingReads
         }
         // A ticket without a query does no harm.
         return put(waiting, clientId, correlationId, consistency, ticket, buffer, offset, length);
+    }
+
+    /** Whether a sweep would end a new query first. Its client should rather ask another member now. */
+    private boolean isFarBehind()
+    {
+        return Role.LEADER != raft.role() && !catchUp.isStalled() &&
+            catchUp.entries() > raft.readiness().countWithin(SWEEP_INTERVAL_NS);
     }
 
     /** A cycle begins, and its time has just been read. */

@@ -435,6 +435,23 @@ class FollowerTest
     }
 
     @Test
+    void shouldAskOnceForTheRestAsSoonAsItsLogHasRoom()
+    {
+        final SoloRaft solo = new SoloRaft(3).start();
+        solo.log.room(2);
+        solo.append(2, 1, 1, 0, 4, 1, 1, 1, 1);
+        solo.cycle();
+        solo.sender.clear();
+        solo.cycle();
+        assertEquals(List.of(), solo.sender.sent(), "the leader would send them in vain");
+
+        solo.log.ampleRoom();
+        solo.cycle();
+        solo.cycle();
+        assertEquals(List.of(new PeerMessage.Ack(1, 2, AckKind.REJECTED, 1, 1, 0, 1, 0, 2, 3, -1)), solo.sender.sent());
+    }
+
+    @Test
     void shouldFollowOnWhenItsDiskIsFull()
     {
         final SoloRaft solo = new SoloRaft(3).holding(1, 1).stored(1, 0).start();

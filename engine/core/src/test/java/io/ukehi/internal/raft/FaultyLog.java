@@ -38,6 +38,12 @@ public abstract sealed class FaultyLog implements RaftLog permits InMemoryLog
     }
 
     @Override
+    public boolean hasRoom()
+    {
+        return room > 0 && !isFull;
+    }
+
+    @Override
     public boolean isFull()
     {
         return isFull;

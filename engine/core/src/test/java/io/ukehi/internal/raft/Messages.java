@@ -79,6 +79,9 @@ public final class Messages
         message.lastIndex = lastIndex;
         message.conflictIndex = conflictIndex;
         message.conflictTerm = conflictTerm;
+        // This follower applies each entry at once.
+        message.appliedIndex = Math.max(0, matchIndex);
+        message.pace = Integer.MAX_VALUE;
         return message;
     }
 

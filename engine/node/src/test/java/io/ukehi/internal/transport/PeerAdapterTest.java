@@ -195,8 +195,8 @@ class PeerAdapterTest extends PeerMessageTest
         expectDrop(DropReason.MALFORMED, patchByte(message(2), HEADER_LENGTH + 40, 3));
         expectDrop(DropReason.MALFORMED, patchByte(message(2), HEADER_LENGTH + 41, 2));
         expectDrop(DropReason.MALFORMED, patchByte(message(2), HEADER_LENGTH + 41, 255));
-        expectDrop(DropReason.MALFORMED, patchByte(message(4), HEADER_LENGTH + 88, 4));
-        expectDrop(DropReason.MALFORMED, patchByte(message(4), HEADER_LENGTH + 88, 128));
+        expectDrop(DropReason.MALFORMED, patchByte(message(4), HEADER_LENGTH + 100, 4));
+        expectDrop(DropReason.MALFORMED, patchByte(message(4), HEADER_LENGTH + 100, 128));
     }
 
     @Test

@@ -299,6 +299,12 @@ final class ObservedLog implements RaftLog
     }
 
     @Override
+    public boolean hasRoom()
+    {
+        return log.hasRoom();
+    }
+
+    @Override
     public long appendFrames(final EntryCursor run)
     {
         final long result;

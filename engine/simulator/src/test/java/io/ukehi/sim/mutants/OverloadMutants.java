@@ -9,12 +9,44 @@ final class OverloadMutants
     private static final String APPLIER = "internal/statemachine/CommandApplier";
     private static final String CALL = "internal/client/calls/ReadCall";
     private static final String DISPATCHER = "internal/transport/ClientDispatcher";
+    private static final String HANDOVER = "internal/consensus/Handover";
+    private static final String TRIGGER = "internal/replica/TimerTrigger";
 
     private OverloadMutants()
     {
     }
 
     static List<Mutant> all()
+    {
+        return Stream.of(ofOverloads(), ofLaggards(), ofTimers()).flatMap(List::stream).toList();
+    }
+
+    private static List<Mutant> ofLaggards()
+    {
+        return Stream.of(
+            new Mutant("laggards: a leader that is behind stays", 143, HANDOVER, "best.isAhead()", "false"),
+            new Mutant("laggards: any voter counts as ready", 143, "internal/consensus/Replicator",
+                "hasAnswered() && readiness.isBehind(", "false && readiness.isBehind("),
+            new Mutant("laggards: all followers may fall behind", 144, "internal/replica/LagLimit",
+                "if (null == follower)", "if (null == follower || lagNs > 0)"),
+            new Mutant("laggards: the leader waits for the slowest follower", 144, "internal/consensus/Replicators",
+                "> best.reachWithin(lengthNs)", "< best.reachWithin(lengthNs)"),
+            new Mutant("laggards: the leader waits until a follower has caught up", 144, "internal/replica/LagLimit",
+                "pending.size() + credit / ENTRIES_FOR_COMMAND", "0"),
+            new Mutant("laggards: reads never go to the leader beside a follower", 146, "internal/client/reads/Queries",
+                " || !holders.has(correlationId, leader.member())", ""))
+            .map(mutant -> mutant.huntedBy("laggards")).toList();
+    }
+
+    private static List<Mutant> ofTimers()
+    {
+        return Stream.of(
+            new Mutant("timers: entries stay short", 145, TRIGGER, "2L * entryLimit", "0"),
+            new Mutant("timers: commands do not yield", 145, TRIGGER, "halvings + 1", "0"))
+            .map(mutant -> mutant.huntedBy("timer-floods")).toList();
+    }
+
+    private static List<Mutant> ofOverloads()
     {
         return Stream.of(
             new Mutant("overload: commands ignore the time", 131, APPLIER, "state.slice.isOver() || ", ""),

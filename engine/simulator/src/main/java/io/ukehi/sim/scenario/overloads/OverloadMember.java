@@ -9,13 +9,12 @@ import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.internal.timing.CycleBudget;
 import io.ukehi.sim.SimApplication;
 import io.ukehi.sim.SimRandom;
-import io.ukehi.sim.environment.ChargedMachine;
 import io.ukehi.sim.environment.SimClock;
 import io.ukehi.sim.environment.SmallStorage;
 import io.ukehi.sim.stepped.ServingMember;
 import io.ukehi.statemachine.StateMachine;
 
-/** A member of {@link Overloads}, with a node's default limits and timeouts. It does nothing else while it works. */
+/** A member of a {@link BusyCluster}. It does nothing else while it works. */
 final class OverloadMember extends ServingMember
 {
     /** As often as a node's helper thread does. */
@@ -26,9 +25,9 @@ final class OverloadMember extends ServingMember
     /** The time that the duty cycle has reached, which is ahead of the cluster's while it works. */
     long clockNs;
 
-    private final Overloads world;
+    private final BusyCluster world;
 
-    OverloadMember(final Overloads world, final int id, final SimRandom random)
+    OverloadMember(final BusyCluster world, final int id, final SimRandom random)
     {
         super(world, id, random, world.ports);
         this.world = world;
@@ -54,6 +53,7 @@ final class OverloadMember extends ServingMember
         final RaftConfig config = raftConfigOf(world.size);
         config.maxCommandLength = SimApplication.MAX_LENGTH;
         config.maxAppendBytes = SmallStorage.SEGMENT / 2;
+        config.priority = world.priorityOf(id);
         return config;
     }
 
@@ -73,9 +73,7 @@ final class OverloadMember extends ServingMember
     @Override
     protected StateMachine newMachine()
     {
-        final int recordCount = Overloads.countOf(world.costs.recordNs()) / 4;
-        return new ChargedMachine(
-            new OverloadMachine(recordCount, query -> world.reader.onRun(this, (int)query)), world.costs, this::charge);
+        return world.newMachine(this);
     }
 
     void charge(final long costNs)

@@ -1,17 +1,13 @@
 package io.ukehi.sim.scenario.overloads;
 
-import io.ukehi.client.ClientContext;
 import io.ukehi.client.CommandReply;
 import io.ukehi.client.SteppedClient;
 import io.ukehi.raft.ReadConsistency;
+import io.ukehi.sim.environment.ChargedMachine;
 import io.ukehi.sim.environment.SimClock;
 import io.ukehi.sim.environment.WorkCosts;
-import io.ukehi.sim.stepped.PerfectPort;
-import io.ukehi.sim.stepped.SteppedCluster;
-import java.util.ArrayList;
-import java.util.HashMap;
+import io.ukehi.statemachine.StateMachine;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -26,23 +22,16 @@ import java.util.concurrent.CompletableFuture;
  *   <li>A member that loads and replays that state has no long cycle either.</li>
  * </ul>
  */
-public final class Overloads extends SteppedCluster<OverloadMember>
+public final class Overloads extends BusyCluster
 {
-    private static final long STEP_NS = 2 * SimClock.MS;
     private static final long MAX_CALL_NS = 30 * SimClock.MS;
-    private static final long SECOND_NS = 1_000 * SimClock.MS;
-    private static final int SECOND_STEPS = (int)(SECOND_NS / STEP_NS);
     private static final int MAX_STEPS = 40 * SECOND_STEPS;
     private static final byte[] COMMAND = OverloadMachine.bytesOf(0);
     private static final List<ReadConsistency> CONSISTENCIES =
         List.of(ReadConsistency.LINEARIZABLE, ReadConsistency.LEASE, ReadConsistency.FOLLOWER, ReadConsistency.ANY_AGE);
 
-    final int size = 0 == random.nextInt(4) ? 5 : 3;
-    final WorkCosts costs = WorkCosts.upTo(MAX_CALL_NS, random);
-    final Map<String, PerfectPort> ports = new HashMap<>();
-    OverloadReader reader;
-
-    private final List<SteppedClient> clients = new ArrayList<>();
+    private final WorkCosts costs = WorkCosts.upTo(MAX_CALL_NS, random);
+    private OverloadReader reader;
     /** Whether free commands precede the slow ones, so that the leader cannot know what it accepts. */
     private final boolean isSurprise = 0 == random.nextInt(3);
     private int openCommands;
@@ -52,11 +41,11 @@ public final class Overloads extends SteppedCluster<OverloadMember>
 
     public Overloads(final long seed)
     {
-        super(seed, 17, STEP_NS);
+        super(seed, 17);
     }
 
     /** The number of calls of a cost that make a burst. */
-    static int countOf(final long costNs)
+    private static int countOf(final long costNs)
     {
         return (int)Math.min(1_500, 2 * SECOND_NS / costNs);
     }
@@ -68,13 +57,17 @@ public final class Overloads extends SteppedCluster<OverloadMember>
     }
 
     @Override
+    StateMachine newMachine(final OverloadMember member)
+    {
+        final StateMachine machine =
+            new OverloadMachine(countOf(costs.recordNs()) / 4, query -> reader.onRun(member, (int)query));
+        return new ChargedMachine(machine, costs, member::charge);
+    }
+
+    @Override
     protected void play()
     {
-        for (int id = 1; id <= size; id++)
-        {
-            members.add(new OverloadMember(this, id, random.split(id)));
-            members.getLast().start();
-        }
+        startMembers();
         final SteppedClient greedy = connect();
         final SteppedClient modest = connect();
         reader = new OverloadReader(this, connect());
@@ -145,14 +138,6 @@ public final class Overloads extends SteppedCluster<OverloadMember>
         return CONSISTENCIES.get(random.nextInt(CONSISTENCIES.size()));
     }
 
-    private SteppedClient connect()
-    {
-        final ClientContext context = PerfectPort.newClient(ports, "user" + clients.size() + ":4000", random, size)
-            .maxOutstanding(2048).nanoClock(this::timeNs);
-        clients.add(new SteppedClient(context, 1));
-        return clients.getLast();
-    }
-
     private void submit(final SteppedClient sender, final byte[] command, final int count)
     {
         openCommands += count;
@@ -178,11 +163,7 @@ public final class Overloads extends SteppedCluster<OverloadMember>
     @Override
     protected void afterStep()
     {
-        for (final SteppedClient client : clients)
-        {
-            client.doWork();
-            client.runCallbacks();
-        }
+        super.afterStep();
         check(null == keptLeader || keptLeader == leader() && keptTerm == keptLeader.replica.raft().term(),
             "no election happens while each call is short", keptLeader);
     }
