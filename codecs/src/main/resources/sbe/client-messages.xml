@@ -137,7 +137,7 @@
             <validValue name="DONE" description="The operation is complete. For a change of the members, that means that the change is committed">6</validValue>
             <validValue name="IN_PROGRESS" description="Another change of the members may be in progress">7</validValue>
             <validValue name="WOULD_LOSE_QUORUM" description="Too few of the new voters answer, or too many may have lost entries. The voters have not changed">8</validValue>
-            <validValue name="NOT_CAUGHT_UP" description="The new voter was silent or did not catch up, and stays a learner. Or the target of a transfer has too much to apply">9</validValue>
+            <validValue name="NOT_CAUGHT_UP" description="The new voter was silent or did not catch up, and stays a learner. Or the target of a transfer is silent, or has too much to apply">9</validValue>
             <validValue name="INVALID" description="The request is wrong; the text says why">10</validValue>
             <validValue name="STOPPED" description="The node stopped before the result was known">11</validValue>
         </enum>

@@ -36,7 +36,7 @@ public enum AdminOutcome
     /**
      * The new voter stays a learner. It was silent for 5 election timeouts, made no progress for 200 (5,000 while it
      * loads a snapshot or applies the log), or lacks the state machine version in force. Read its log, since it stops
-     * if its state differs, and try again. Or the target of a transfer has too many entries to apply.
+     * if its state differs, and try again. Or the target of a transfer is silent, or has much to apply.
      */
     NOT_CAUGHT_UP,
 

@@ -23,6 +23,7 @@ import java.util.function.BooleanSupplier;
 /** The calls of {@link UkehiClient} that ask members for their status or for an operation, and wait for the answer. */
 final class OperatorCalls
 {
+    private static final long TRANSFER_PAUSE_NS = 100_000_000;
     private static final String WHEN = "while waiting for an operation";
 
     private final ClientCore core;
@@ -138,7 +139,14 @@ final class OperatorCalls
         {
             return new AdminAnswer(AdminOutcome.STARTED, "");
         }
-        final AdminAnswer answer = askLeader(AdminOperation.TRANSFER_LEADERSHIP, targetId, "", timeoutNs);
+        final long deadlineNs = clock.nanoTime() + timeoutNs;
+        AdminAnswer answer = askLeader(AdminOperation.TRANSFER_LEADERSHIP, targetId, "", timeoutNs);
+        // A member that has just started is soon ready.
+        while (AdminOutcome.NOT_CAUGHT_UP == answer.outcome() && deadlineNs - clock.nanoTime() > TRANSFER_PAUSE_NS)
+        {
+            awaitChange(() -> core.leaderId() == targetId, TRANSFER_PAUSE_NS);
+            answer = askLeader(AdminOperation.TRANSFER_LEADERSHIP, targetId, "", timeoutNs);
+        }
         if (AdminOutcome.STARTED == answer.outcome() && !awaitChange(() -> core.leaderId() == targetId, timeoutNs))
         {
             throw new ClientTimeoutException("member " + targetId + " does not lead; the leader is " + core.leaderId());

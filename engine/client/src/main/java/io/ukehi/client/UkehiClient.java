@@ -887,7 +887,8 @@ public final class UkehiClient implements AutoCloseable
      *
      * @param targetId a voter.
      * @param timeout  how long to wait.
-     * @return the last answer: {@link AdminOutcome#STARTED} only if the target leads now.
+     * @return the last answer: {@link AdminOutcome#STARTED} only if the target leads now, and
+     *         {@link AdminOutcome#NOT_CAUGHT_UP} if it was silent or had much to apply for the whole time.
      * @throws ClientTimeoutException if no member answered, or the target does not lead in time. The transfer was given
      *                                up.
      */

@@ -76,6 +76,15 @@ class UkehiClientAdminTest
     }
 
     @Test
+    @Tag("long")
+    void shouldAskAgainWhileTheTargetOfATransferIsBehind()
+    {
+        cluster.node(2).adminCode = AdminCode.NOT_CAUGHT_UP;
+        assertEquals(AdminOutcome.NOT_CAUGHT_UP, client.transferLeadership(1, Duration.ofSeconds(1)));
+        assertTrue(cluster.node(2).operations.size() > 1);
+    }
+
+    @Test
     void shouldWaitForALaterTermWhenTheLeaderHasSteppedDown()
     {
         cluster.node(2).onOperation = () ->

@@ -119,15 +119,21 @@ final class NodeAdmin
 
     private void transfer(final int targetId, final Answer answer)
     {
-        final AdminCode code = transferTo(targetId);
-        if (AdminCode.NO_SUCH_MEMBER == code && raft.isBehind(targetId) && raft.configuration().isVoter(targetId))
+        final boolean isForPeer = Role.LEADER == raft.role() && !raft.isTransferring() && nodeId != targetId &&
+            raft.configuration().isVoter(targetId);
+        if (isForPeer && !raft.isHeard(targetId))
+        {
+            answer.onEnded(AdminCode.NOT_CAUGHT_UP,
+                "member " + targetId + " is not heard by the leader: start it, or open the peer ports");
+        }
+        else if (isForPeer && raft.isBehind(targetId))
         {
             answer.onEnded(AdminCode.NOT_CAUGHT_UP, "member " + targetId + " has too many entries to apply, and " +
                 "clients would wait for that: try again when \"ukehi status\" shows that it has caught up");
         }
         else
         {
-            answer.onEnded(code);
+            answer.onEnded(transferTo(targetId));
         }
     }
 

@@ -331,7 +331,7 @@ public final class UkehiNode implements AutoCloseable
      * Begins to hand leadership to a voter: sends it the missing entries and asks it to stand for election, while
      * commands wait. After an election timeout the leader gives up and accepts commands again.
      *
-     * @param memberId 0 for the best voter. Any other is refused while it has much to apply.
+     * @param memberId 0 for the best voter. Any other is refused while it is silent or has much to apply.
      * @return {@link AdminOutcome#STARTED}, or the reason for a refusal. {@link #leaderId()} shows
      *         when the transfer is complete.
      */

@@ -214,6 +214,9 @@ class NodeMembersTest
             final AdminResult refused = leader.removeMember(other).get(10, TimeUnit.SECONDS);
             assertEquals(AdminOutcome.WOULD_LOSE_QUORUM, refused.outcome());
             assertTrue(refused.text().contains("member " + third + " does not answer"), refused.text());
+            final AdminResult transfer = leader.transferLeadership(third).get();
+            assertEquals(AdminOutcome.NOT_CAUGHT_UP, transfer.outcome());
+            assertTrue(transfer.text().contains("is not heard"), transfer.text());
             change(cluster, node -> node.removeMember(third));
         }
     }

@@ -51,7 +51,7 @@ public final class CasCommand extends ClusterCommand
         {
             cluster.checkGroupOf(List.of(keyBytes));
             final boolean isDone = requestKey.write(store, with -> with.cas(keyBytes, expectedBytes, valueBytes));
-            output.print(isDone ? "stored" : "not stored: the present value is another one", "isStored", isDone);
+            output.print(isDone ? "stored" : "not stored: the key has another value, or none", "isStored", isDone);
             return isDone ? 0 : 1;
         });
     }
