@@ -23,6 +23,7 @@ final class Handover
     private long askDueNs;
     private long giveWayNs;
     private boolean hasAsked;
+    private boolean needsReadyTarget;
     /** The end of the log when this term began, and whether the state has passed it. */
     private long inheritedIndex;
     private boolean isServing;
@@ -117,16 +118,17 @@ final class Handover
     {
         final int position = state.membership.positionOf(targetId);
         return position >= 0 && state.membership.isVoter(position) && !replicators.of(targetId).isBehind() &&
-            beginTo(targetId);
+            beginTo(targetId, true);
     }
 
-    private boolean beginTo(final int targetId)
+    private boolean beginTo(final int targetId, final boolean needsReady)
     {
         if (isInFlight())
         {
             return false;
         }
         target = targetId;
+        needsReadyTarget = needsReady;
         deadlineNs = state.nowNs() + state.longestTimeoutNs();
         askDueNs = state.nowNs();
         patienceEndNs = state.nowNs() + state.longestTimeoutNs() / 2;
@@ -143,7 +145,7 @@ final class Handover
     {
         final Replicator successor = successor(false);
         return null != successor && (mustLeave || !successor.isBehind()) && isAnyComplete() &&
-            beginTo(successor.peerId);
+            beginTo(successor.peerId, !mustLeave);
     }
 
     /** The successor may lack the last few entries, while a voter that is behind has stored them. */
@@ -157,11 +159,12 @@ final class Handover
         return isAny;
     }
 
-    /** Asks the target to stand when it has the whole log. */
+    /** Asks the target to stand when it has the whole log. Its first answer of the term may show that it is behind. */
     void doWork()
     {
         if (NO_TARGET != target && state.nowNs() - askDueNs >= 0 &&
             (!state.listener.areReadersWaiting() || state.nowNs() - patienceEndNs >= 0) &&
+            !(needsReadyTarget && replicators.of(target).isBehind()) &&
             replicators.of(target).matchIndex() == state.log.lastIndex() && ask(target))
         {
             askDueNs = state.nowNs() + state.config.heartbeatIntervalNs;

@@ -180,14 +180,13 @@ final class Replicators
         for (int i = 0; i < replicators.length; i++)
         {
             final Readiness readiness = replicators[i].readiness;
-            values[i] = replicators[i].isAnswering() && replicators[i].isVouching ? 1 : 0;
-            if (values[i] > 0 && state.membership.isVoter(i) && readiness.pace > 0 &&
+            if (state.membership.isVoter(i) && replicators[i].isAnswering() && readiness.pace > 0 &&
                 (null == best || readiness.reachWithin(lengthNs) > best.reachWithin(lengthNs)))
             {
                 best = readiness;
             }
         }
-        return state.membership.reached(values, 0) > 0 ? best : null;
+        return best;
     }
 
     /** The replicator of a peer; null if the id is no peer's. */

@@ -4,7 +4,8 @@ import io.ukehi.internal.consensus.Readiness;
 
 /**
  * Keeps a failover short if all followers apply more slowly than their leader. The leader accepts only the commands
- * that its readiest follower can apply soon. A slow follower beside a quick one has no effect.
+ * that its readiest follower can apply soon. A slow follower beside a quick one has no effect. It sets the pace while
+ * the quick one is away, which is then ready again soon after its return.
  * <p>
  * That follower may be far behind already, as after a restart. To wait for it would be the very outage that this class
  * is to prevent. So the leader then accepts one command for every two entries that the follower applies. Duty-cycle
@@ -24,7 +25,7 @@ final class LagLimit
     /**
      * Returns the most commands that may be in flight in this cycle.
      *
-     * @param follower null if no follower could take over, and so none is worth waiting for.
+     * @param follower null if none applies entries now, and so none is worth waiting for.
      * @param lagNs    the work that it may have before it.
      */
     long onCycle(final Readiness follower, final long lagNs, final long appliedIndex, final PendingProposals pending)

@@ -1,7 +1,9 @@
 package io.ukehi.sim.scenario.overloads;
 
 import io.ukehi.client.SteppedClient;
+import io.ukehi.internal.consensus.Raft;
 import io.ukehi.raft.ReadConsistency;
+import io.ukehi.raft.Role;
 import io.ukehi.sim.environment.ChargedMachine;
 import io.ukehi.sim.environment.SimClock;
 import io.ukehi.sim.environment.WorkCosts;
@@ -132,13 +134,15 @@ public final class Laggards extends BusyCluster
 
     private void watchHandover(final OverloadMember leader)
     {
-        for (final OverloadMember target : members)
-        {
-            check(!leader.replica.raft().isTransferringTo(target.id) || null == target.replica || isPaused(target) ||
-                workBefore(target, leader.replica.appliedIndex()) < 2 * UP_TO_DATE_NS || target.replica.isRecovering(),
-                "leadership is handed only to a member that is ready", target);
-        }
-        await(() -> !leader.replica.raft().isTransferring(), 10 * SECOND_STEPS, "a handover ends");
+        final Raft raft = leader.replica.raft();
+        final long term = raft.term();
+        final OverloadMember target = isPaused(leader) ? null :
+            members.stream().filter(member -> raft.isTransferringTo(member.id)).findAny().orElse(null);
+        await(() -> !raft.isTransferring(), 10 * SECOND_STEPS, "a handover ends");
+        final boolean hasStood = null != target && target.isReady() && target.replica.raft().term() > term &&
+            Role.FOLLOWER != target.replica.raft().role();
+        check(!hasStood || workBefore(target, leader.replica.appliedIndex()) < 2 * UP_TO_DATE_NS,
+            "leadership is handed only to a member that is ready", target);
     }
 
     private long workBefore(final OverloadMember member, final long index)
