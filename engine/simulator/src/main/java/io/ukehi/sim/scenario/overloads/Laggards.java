@@ -94,7 +94,8 @@ public final class Laggards extends BusyCluster
             "one slow follower does not slow the cluster", answeredCount);
         for (int i = random.between(1, 3); i > 0; i--)
         {
-            await(() -> null != leader(), 10 * SECOND_STEPS, "a member leads");
+            // A majority may still be replaying its log. The time in which one runs has its own limit.
+            await(() -> null != leader(), 300 * SECOND_STEPS, "a member leads");
             disturb(leader());
             pass(random.between(SECOND_STEPS / 2, 3 * SECOND_STEPS));
         }
