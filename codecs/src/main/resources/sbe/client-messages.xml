@@ -153,6 +153,7 @@
             <validValue name="POSITION_GONE" description="Ended: the node no longer has the requested position, and the field position is the first one that it has. If that field is lower than the requested position, the request was beyond the end">3</validValue>
             <validValue name="TOO_MANY" description="Ended: this client, or all clients together, have reached the limit of subscriptions">4</validValue>
             <validValue name="UNKNOWN" description="The Subscribe only granted credit (its position was -1), but the node does not know this subscription">5</validValue>
+            <validValue name="UNDECIDED" description="The subscription continues, but the node does not know yet whether the position belongs to its history">6</validValue>
         </enum>
         <enum name="NodeRole" encodingType="uint8">
             <validValue name="RECOVERING">0</validValue>

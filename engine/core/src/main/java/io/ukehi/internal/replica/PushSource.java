@@ -93,6 +93,7 @@ public final class PushSource implements StreamSource
         buffer.getBytes(offset + FILTER_FIELD, filter);
         subscription.state = new Wanted(
             kind, buffer.getLong(offset + ID_FIELD, LITTLE_ENDIAN), filterOffset, new UnsafeBuffer(filter));
+        subscription.isUndecided = SESSION != kind;
         return StreamCode.DATA;
     }
 
@@ -135,6 +136,7 @@ public final class PushSource implements StreamSource
         {
             return false;
         }
+        subscription.isUndecided = false;
         if (TOPIC_AT_INDEX == wanted.kind)
         {
             search(subscription, wanted);

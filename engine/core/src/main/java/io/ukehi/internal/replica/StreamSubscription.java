@@ -39,6 +39,8 @@ final class StreamSubscription
     boolean isHeldUp;
     /** Whether nothing more will be sent. */
     boolean isGone;
+    /** Whether the source may still find that the position is from another history. An answer then accepts nothing. */
+    boolean isUndecided;
 
     private final StreamSink sink;
     private final BufferPool pool;
@@ -288,7 +290,8 @@ final class StreamSubscription
             return 0;
         }
         final int remaining = 0 == sentOfPiece ? 0 : lengthOfPiece - sentOfPiece;
-        final boolean isSent = offer(null == end ? StreamCode.DATA : end, position, remaining, NOTHING, 0, 0);
+        final StreamCode going = isUndecided ? StreamCode.UNDECIDED : StreamCode.DATA;
+        final boolean isSent = offer(null == end ? going : end, position, remaining, NOTHING, 0, 0);
         isGone |= isSent && null != end;
         return isSent ? 1 : 0;
     }

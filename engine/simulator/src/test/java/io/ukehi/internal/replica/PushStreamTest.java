@@ -3,6 +3,7 @@ package io.ukehi.internal.replica;
 import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.internal.bounded.BufferPool;
+import io.ukehi.internal.client.reads.PushReceiver;
 import io.ukehi.internal.statemachine.EngineServices;
 import io.ukehi.push.MessagesMissedException;
 import io.ukehi.push.OtherHistoryException;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -358,10 +360,11 @@ class PushStreamTest extends PushStreamHarness
     {
         send("a");
         client.history(7);
-        client.toTopic(TOPIC, Position.parse(position), 0, new byte[0], listener);
+        final PushReceiver receiver = client.toTopic(TOPIC, Position.parse(position), 0, new byte[0], listener);
         for (int i = 0; i < 3; i++)
         {
             exchangeAll();
+            assertFalse(receiver.isAccepted(), "a relay would tell its program that the subscription has started");
             settle();
         }
         List.of("b", "c").forEach(this::send);

@@ -55,7 +55,7 @@ public final class StreamReceiver
         /**
          * The member has ended the subscription. {@link #subscribe} begins another one.
          *
-         * @param code     why, any value but {@link StreamCode#DATA} and {@link StreamCode#UNKNOWN}.
+         * @param code     why, one of the codes that end a subscription.
          * @param position from the member; its meaning depends on the code.
          */
         void onEnd(StreamCode code, long position);
@@ -258,7 +258,7 @@ public final class StreamReceiver
             history = 0 == ofData ? history : ofData;
             onPart(remaining, after, buffer, offset, length);
         }
-        else
+        else if (StreamCode.UNDECIDED != code)
         {
             member = null;
             history = StreamCode.ENDED == code ? ofData : history;
