@@ -3,9 +3,9 @@
 # MAVEN_DISTRIBUTION_URL sets another source, such as your own mirror. The file must have the same checksum.
 set -euo pipefail
 
-version=3.9.9
-least=3.8.0
-sha512=a555254d6b53d267965a3404ecb14e53c3827c09c3b94b5678835887ab404556bfaf78dcfe03ba76fa2508649dca8531c74bca4d5846513522404d48e8c4ac8b
+version=3.10.3
+least=3.10.0
+sha512=7d3df2acfb4fd2a6e0e2bd19509e336484cc7c205e6c26bdba4cf5656a6513ee64d97e8de0350eb484b8e905c9b4b0058b9a14086293fed788599b593a3c16ff
 
 is_new_enough()
 {
@@ -15,7 +15,7 @@ is_new_enough()
 }
 
 if [ -z "${JAVA_HOME:-}" ] && ! command -v java > /dev/null; then
-    echo "mvnw: there is no java on the path and JAVA_HOME is not set: install a JDK of at least 21" >&2
+    echo "mvnw: there is no java on the path and JAVA_HOME is not set: install a JDK of at least 25" >&2
     exit 1
 fi
 

@@ -43,32 +43,32 @@
     <properties>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
-        <maven.compiler.release>21</maven.compiler.release>
-        <!-- Maven itself may run on 17; code is compiled and tested on any JDK of at least 21 that is installed. -->
-        <jdk.version>[21,)</jdk.version>
-        <agrona.version>2.6.0</agrona.version>
+        <maven.compiler.release>25</maven.compiler.release>
+        <agrona.version>2.7.2</agrona.version>
         <aeron.version>1.51.0</aeron.version>
+        <!-- Only CI sets this apart, to test the transport on a later Aeron. -->
+        <aeron-cluster.version>${aeron.version}</aeron-cluster.version>
         <sbe.version>1.38.1</sbe.version>
         <prometheus.version>1.10.0</prometheus.version>
         <!-- The oldest versions that the integrations support. A program's own versions take their place. -->
         <micrometer.version>1.15.4</micrometer.version>
         <spring-boot.version>3.5.6</spring-boot.version>
         <spring-boot-4.version>4.0.0</spring-boot-4.version>
-        <assertj.version>3.27.4</assertj.version>
+        <assertj.version>3.27.7</assertj.version>
         <jsr305.version>3.0.2</jsr305.version>
         <picocli.version>4.7.7</picocli.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
-        <json.version>20260814</json.version>
-        <xchart.version>3.8.8</xchart.version>
-        <jraft.version>1.3.14</jraft.version>
-        <ratis.version>3.2.2</ratis.version>
+        <json.version>20261213</json.version>
+        <xchart.version>4.0.4</xchart.version>
+        <jraft.version>1.4.1</jraft.version>
+        <ratis.version>3.3.0</ratis.version>
         <jmh.version>1.37</jmh.version>
         <junit.version>6.1.3</junit.version>
-        <archunit.version>1.5.0</archunit.version>
-        <h2.version>2.4.240</h2.version>
+        <archunit.version>1.5.1</archunit.version>
+        <h2.version>2.6.260</h2.version>
         <lincheck.version>3.7</lincheck.version>
         <jcstress.version>0.16</jcstress.version>
-        <slf4j.version>2.0.17</slf4j.version>
+        <slf4j.version>2.0.20</slf4j.version>
         <!-- Agrona's buffers and Aeron need this package. The launcher and the tests also open sun.nio.ch, for faster sockets. -->
         <jvm.opens>--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED</jvm.opens>
         <test.jit/>
@@ -106,17 +106,12 @@
             <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId><version>${agrona.version}</version></dependency>
             <dependency><groupId>io.aeron</groupId><artifactId>aeron-client</artifactId><version>${aeron.version}</version></dependency>
             <dependency><groupId>io.aeron</groupId><artifactId>aeron-driver</artifactId><version>${aeron.version}</version></dependency>
-            <dependency><groupId>io.aeron</groupId><artifactId>aeron-cluster</artifactId><version>${aeron.version}</version></dependency>
+            <dependency><groupId>io.aeron</groupId><artifactId>aeron-cluster</artifactId><version>${aeron-cluster.version}</version></dependency>
             <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
             <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
             <dependency><groupId>org.json</groupId><artifactId>json</artifactId><version>${json.version}</version></dependency>
-            <dependency>
-                <groupId>org.knowm.xchart</groupId><artifactId>xchart</artifactId><version>${xchart.version}</version>
-                <exclusions>
-                    <exclusion><groupId>de.rototor.pdfbox</groupId><artifactId>graphics2d</artifactId></exclusion>
-                    <exclusion><groupId>com.madgag</groupId><artifactId>animated-gif-lib</artifactId></exclusion>
-                </exclusions>
-            </dependency>
+            <dependency><groupId>org.knowm.xchart</groupId><artifactId>xchart</artifactId><version>${xchart.version}</version></dependency>
+            <dependency><groupId>de.erichseifert.vectorgraphics2d</groupId><artifactId>VectorGraphics2D</artifactId><version>0.13</version></dependency>
             <dependency><groupId>com.alipay.sofa</groupId><artifactId>jraft-core</artifactId><version>${jraft.version}</version></dependency>
             <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>
             <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-grpc</artifactId><version>${ratis.version}</version></dependency>
@@ -147,13 +142,11 @@
                             <arg>-Xlint:all,-processing,-serial</arg><arg>-Werror</arg>
                             <!-- The Javadoc has only the API, so javac checks the comments of the internal classes. -->
                             <arg>-Xdoclint:all/protected,-missing</arg><arg>-Xdoclint/package:-io.ukehi.codecs.*</arg>
-                            <!-- A forked javac ends before the JVM's second compiler has paid for itself. Its first heap is only 8 MB. -->
-                            <arg>-J-XX:TieredStopAtLevel=1</arg><arg>-J-Xms256m</arg>
                         </compilerArgs>
                     </configuration>
                 </plugin>
                 <plugin>
-                    <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
+                    <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.7.0</version>
                     <configuration>
                         <!-- A media driver writes its whole file of counters when it starts: 40 MiB by default. -->
                         <argLine>${jvm.opens} --add-opens=java.base/sun.nio.ch=ALL-UNNAMED
@@ -179,9 +172,9 @@
                         </execution>
                     </executions>
                 </plugin>
-                <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId><version>3.6.3</version></plugin>
+                <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId><version>3.8.0</version></plugin>
                 <plugin>
-                    <groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId><version>3.4.0</version>
+                    <groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId><version>3.5.0</version>
                     <executions><execution><goals><goal>jar-no-fork</goal></goals></execution></executions>
                 </plugin>
                 <plugin>
@@ -192,8 +185,6 @@
                         <doclint>all,-missing</doclint>
                         <failOnWarnings>true</failOnWarnings>
                         <notimestamp>true</notimestamp>
-                        <!-- On a new JDK the plugin adds the flag "no-fonts", which the javadoc of JDK 21 rejects. -->
-                        <disableNoFonts>true</disableNoFonts>
                         <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
                         <!-- The jars are modules, the sources are not. -->
                         <legacyMode>true</legacyMode>
@@ -204,11 +195,11 @@
                     <executions><execution><phase>verify</phase><goals><goal>jar</goal></goals></execution></executions>
                 </plugin>
                 <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
-                <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
+                <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
                 <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
-                <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.8.1</version></plugin>
+                <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
                 <plugin>
-                    <groupId>org.apache.maven.plugins</groupId><artifactId>maven-site-plugin</artifactId><version>3.21.0</version>
+                    <groupId>org.apache.maven.plugins</groupId><artifactId>maven-site-plugin</artifactId><version>3.22.0</version>
                     <!-- The manual belongs to the whole: see below. Modules have no site. -->
                     <executions><execution><id>default-site</id><phase>none</phase></execution></executions>
                 </plugin>
@@ -241,23 +232,30 @@
                         </execution>
                     </executions>
                 </plugin>
-                <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.4</version></plugin>
-                <plugin><groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId><version>3.6.2</version></plugin>
+                <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.8.1</version></plugin>
+                <plugin><groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId><version>3.9.1</version></plugin>
                 <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-shade-plugin</artifactId><version>3.6.2</version></plugin>
             </plugins>
         </pluginManagement>
         <plugins>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-toolchains-plugin</artifactId>
-                <version>3.3.0</version>
+                <artifactId>maven-enforcer-plugin</artifactId>
                 <executions>
                     <execution>
-                        <goals><goal>select-jdk-toolchain</goal></goals>
+                        <id>tools</id>
+                        <goals><goal>enforce</goal></goals>
                         <configuration>
-                            <version>${jdk.version}</version>
-                            <discoverToolchains>true</discoverToolchains>
-                            <comparator>lts,current,version,vendor</comparator>
+                            <rules>
+                                <requireJavaVersion>
+                                    <version>${maven.compiler.release}</version>
+                                    <message>Ukehi needs a JDK of at least ${maven.compiler.release}: set JAVA_HOME to one.</message>
+                                </requireJavaVersion>
+                                <requireMavenVersion>
+                                    <version>3.10</version>
+                                    <message>Ukehi needs Maven 3.10 or later: run ./mvnw, which fetches it.</message>
+                                </requireMavenVersion>
+                            </rules>
                         </configuration>
                     </execution>
                 </executions>
@@ -267,8 +265,7 @@
                 <artifactId>maven-checkstyle-plugin</artifactId>
                 <version>3.6.0</version>
                 <dependencies>
-                    <!-- 13 and later need 21 in Maven's own JVM. -->
-                    <dependency><groupId>com.puppycrawl.tools</groupId><artifactId>checkstyle</artifactId><version>12.3.1</version></dependency>
+                    <dependency><groupId>com.puppycrawl.tools</groupId><artifactId>checkstyle</artifactId><version>14.6.0</version></dependency>
                 </dependencies>
                 <configuration>
                     <configLocation>${maven.multiModuleProjectDirectory}/src/build/checkstyle.xml</configLocation>
@@ -284,7 +281,7 @@
                 <artifactId>maven-site-plugin</artifactId>
                 <inherited>false</inherited>
                 <dependencies>
-                    <dependency><groupId>org.apache.maven.doxia</groupId><artifactId>doxia-module-markdown</artifactId><version>2.0.0</version></dependency>
+                    <dependency><groupId>org.apache.maven.doxia</groupId><artifactId>doxia-module-markdown</artifactId><version>2.2.0</version></dependency>
                 </dependencies>
                 <executions><execution><id>manual</id><phase>site</phase><goals><goal>site</goal></goals></execution></executions>
             </plugin>

@@ -5,7 +5,7 @@
 . .ci/maven.bash
 
 # shellcheck disable=SC2034  # The scripts that source this file use it.
-readonly FULL_STEPS='lint quick compute system boot4 aeron examples jdk21'
+readonly FULL_STEPS='lint quick compute system aeron examples'
 readonly FAULT_PARTS=20
 
 # Lists the files whose change outdates a step's result: sources_of STEP
@@ -27,7 +27,7 @@ sources_of()
     esac
 }
 
-needs_build() { [[ ! $1 =~ ^(lint|quick|examples|jdk21)$ ]]; }
+needs_build() { [[ ! $1 =~ ^(lint|quick|examples)$ ]]; }
 
 step_lint()
 {
@@ -57,37 +57,20 @@ step_system() { system_tests verify -Dgroups='long & !compute & !search'; }
 # The benchmarks have no such test, and their jar is slow to build.
 step_smoke() { system_tests package -Dgroups='long & smoke' -pl '!benchmarks'; }
 
-# A program chooses its versions of Spring Boot and Aeron after Ukehi was compiled.
-step_boot4() { named_tests :ukehi-examples -Dwallet.spring-boot.version=4.0.10 -Dtest='com/example/wallet/*Test'; }
+# A program chooses its version of Aeron after Ukehi was compiled.
 step_aeron()
 {
-    local version=1.52.2 said
-    local fetch=(./mvnw -B -q -U -N dependency:get -Dartifact="io.aeron:aeron-cluster:$version")
-    repeat_with "${fetch[@]}"
-    if ! said=$("${fetch[@]}" 2>&1); then
-        [[ $said != *'Could not find artifact io.aeron'* ]] || not_run "Maven's repository does not have Aeron $version"
-        echo "$said"
-        return 1
-    fi
-    named_tests engine/system-tests -Daeron.version="$version" \
-        -Dtest='io/ukehi/internal/aeron/**/*Test,NodeMembersTest,ClusterGatewayTest'
-}
-
-step_jdk21()
-{
-    has_jdk21 || not_run "it needs JDK 21, in /usr/lib/jvm or in JAVA21_HOME"
-    tests verify '-Djdk.version=[21,22)'
+    named_tests engine/system-tests -Daeron.version=1.54.4 -Daeron-cluster.version=1.51.0 \
+        -Dtest='io/ukehi/internal/aeron/**/*Test,NodeMembersTest'
 }
 
 step_examples()
 {
     local copy example code=0
-    # The examples compile with the JDK that runs Maven, which may be too old.
-    local jdk=(org.apache.maven.plugins:maven-toolchains-plugin:3.3.0:select-jdk-toolchain '-Dtoolchain.jdk.version=[21,)')
     repeat_with .ci/full --retry examples
     ./mvnw -B -DskipTests install && copy=$(mktemp -d) || return
     for example in src/examples/*/pom.xml; do
-        cp -r "${example%/*}" "$copy" && ./mvnw -B -f "$copy/${example#src/examples/}" "${jdk[@]}" verify || code=1
+        cp -r "${example%/*}" "$copy" && ./mvnw -B -f "$copy/${example#src/examples/}" verify || code=1
     done
     rm -rf "$copy"
     return "$code"

@@ -18,6 +18,8 @@
         <dependency><groupId>org.json</groupId><artifactId>json</artifactId></dependency>
         <dependency><groupId>io.aeron</groupId><artifactId>aeron-cluster</artifactId></dependency>
         <dependency><groupId>org.knowm.xchart</groupId><artifactId>xchart</artifactId></dependency>
+        <!-- XChart writes SVG with it. -->
+        <dependency><groupId>de.erichseifert.vectorgraphics2d</groupId><artifactId>VectorGraphics2D</artifactId><scope>runtime</scope></dependency>
         <!-- Before those that log. -->
         <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId></dependency>
         <dependency><groupId>com.alipay.sofa</groupId><artifactId>jraft-core</artifactId></dependency>

@@ -5,18 +5,17 @@
     <parent><groupId>io.ukehi</groupId><artifactId>ukehi-parent</artifactId><version>0.8.0-SNAPSHOT</version><relativePath>../..</relativePath></parent>
     <artifactId>ukehi-examples</artifactId>
     <name>Ukehi examples</name>
-    <description>Compiles and tests the wallet in this build; the engine's tests run the other examples. The pom.xml of each example is for users, and needs an installed Ukehi.</description>
+    <description>Compiles and tests the wallet on the oldest Spring Boot that the starter supports; the engine's tests run the other examples. The pom.xml of each example is for users, and needs an installed Ukehi.</description>
 
     <properties>
         <forkCount>1</forkCount>
         <maven.install.skip>true</maven.install.skip>
         <maven.deploy.skip>true</maven.deploy.skip>
-        <wallet.spring-boot.version>${spring-boot.version}</wallet.spring-boot.version>
     </properties>
 
     <dependencies>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-spring-boot-starter</artifactId><version>${project.version}</version></dependency>
-        <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-web</artifactId><version>${wallet.spring-boot.version}</version></dependency>
+        <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-web</artifactId><version>${spring-boot.version}</version></dependency>
         <!-- Without it, the compiler warns of the annotations in the classes of Micrometer and Spring. -->
         <dependency><groupId>com.google.code.findbugs</groupId><artifactId>jsr305</artifactId><version>${jsr305.version}</version><scope>provided</scope></dependency>
     </dependencies>
@@ -39,20 +38,4 @@
             </plugin>
         </plugins>
     </build>
-
-    <profiles>
-        <profile>
-            <!-- CI also runs the wallet on Spring Boot 4, with the starter as it was compiled for Spring Boot 3. -->
-            <id>other-spring-boot</id>
-            <activation><property><name>wallet.spring-boot.version</name></property></activation>
-            <dependencyManagement>
-                <dependencies>
-                    <dependency>
-                        <groupId>org.springframework.boot</groupId><artifactId>spring-boot-dependencies</artifactId>
-                        <version>${wallet.spring-boot.version}</version><type>pom</type><scope>import</scope>
-                    </dependency>
-                </dependencies>
-            </dependencyManagement>
-        </profile>
-    </profiles>
 </project>

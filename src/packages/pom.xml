@@ -25,12 +25,6 @@
     <build>
         <plugins>
             <plugin>
-                <!-- Also if Maven runs on a suitable JDK: the "java" on the path may be an older one. -->
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-toolchains-plugin</artifactId>
-                <configuration><useJdk>Never</useJdk></configuration>
-            </plugin>
-            <plugin>
                 <groupId>org.codehaus.mojo</groupId>
                 <artifactId>exec-maven-plugin</artifactId>
                 <executions>
@@ -39,7 +33,7 @@
                         <phase>prepare-package</phase>
                         <goals><goal>exec</goal></goals>
                         <configuration>
-                            <executable>java</executable>
+                            <executable>${java.home}/bin/java</executable>
                             <arguments>
                                 <argument>${jvm.opens}</argument><argument>-cp</argument><classpath/>
                                 <argument>io.ukehi.cli.UkehiTool</argument><argument>generate-completion</argument>
@@ -89,7 +83,7 @@
                 <!-- Writes Debian packages on every system. -->
                 <groupId>org.vafer</groupId>
                 <artifactId>jdeb</artifactId>
-                <version>1.14</version>
+                <version>1.15</version>
                 <executions>
                     <execution>
                         <phase>package</phase>

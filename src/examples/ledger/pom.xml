@@ -8,7 +8,7 @@
 
     <properties>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-        <maven.compiler.release>21</maven.compiler.release>
+        <maven.compiler.release>25</maven.compiler.release>
         <ukehi.version>0.8.0-SNAPSHOT</ukehi.version>
         <!-- Agrona's buffers need this option, in tests and in the program. -->
         <argLine>--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED</argLine>
@@ -32,7 +32,7 @@
         <plugins>
             <plugin><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
             <plugin><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version></plugin>
-            <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version></plugin>
+            <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.7.0</version></plugin>
             <plugin><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
         </plugins>
     </build>

@@ -5,7 +5,7 @@
     <parent>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-starter-parent</artifactId>
-        <version>3.5.6</version>
+        <version>4.2.1</version>
         <relativePath/>
     </parent>
     <groupId>com.example</groupId>
@@ -13,7 +13,7 @@
     <version>1</version>
 
     <properties>
-        <java.version>21</java.version>
+        <java.version>25</java.version>
         <ukehi.version>0.8.0-SNAPSHOT</ukehi.version>
         <!-- Agrona's buffers need this option. For "java -jar" it is in the manifest below. -->
         <argLine>--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED</argLine>

@@ -5,7 +5,7 @@
     <parent><groupId>io.ukehi</groupId><artifactId>ukehi-parent</artifactId><version>0.8.0-SNAPSHOT</version><relativePath>../../..</relativePath></parent>
     <artifactId>ukehi-spring-boot-starter</artifactId>
     <name>Ukehi starter for Spring Boot</name>
-    <description>Runs a node for the StateMachine bean of a program with Spring Boot 3.5 or 4.0.</description>
+    <description>Runs a node for the StateMachine bean of a program with Spring Boot 3.5 or 4.</description>
 
     <dependencies>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-engine</artifactId></dependency>

@@ -18,10 +18,10 @@ jar_of()
     done
 }
 jar=$(jar_of "$tree")
-jdk=$(grep -lsE 'JAVA_VERSION="(2[1-9]|[3-9][0-9])' "${JAVA_HOME:-/none}/release" /usr/lib/jvm/*/release | head -n 1)
+jdk=$(grep -lsE 'JAVA_VERSION="(2[5-9]|[3-9][0-9])' "${JAVA_HOME:-/none}/release" /usr/lib/jvm/*/release | head -n 1)
 jdk=${jdk%/release}
 [ -n "$jar" ] || { echo "there is no jar in $tree/engine/target: run ./ukehi --version there" >&2; exit 2; }
-[ -n "$jdk" ] || { echo "this trial needs a JDK of at least 21 in JAVA_HOME" >&2; exit 2; }
+[ -n "$jdk" ] || { echo "this trial needs a JDK of at least 25 in JAVA_HOME" >&2; exit 2; }
 
 PORT=${PORT:-25000}
 export UKEHI_NO_BUILD=1

@@ -12,8 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.HdrHistogram.Histogram;
-import org.knowm.xchart.BitmapEncoder;
-import org.knowm.xchart.VectorGraphicsEncoder;
+import org.knowm.xchart.ChartEncoder;
 import org.knowm.xchart.XYChart;
 import org.knowm.xchart.XYChartBuilder;
 import org.knowm.xchart.style.Styler;
@@ -137,7 +136,7 @@ final class Pictures
 
     private void save(final XYChart chart, final String name) throws IOException
     {
-        if (!chart.getSeriesMap().isEmpty())
+        if (!chart.getSeriesCollection().isEmpty())
         {
             save(chart, directory, name);
         }
@@ -147,7 +146,7 @@ final class Pictures
     static void save(final XYChart chart, final Path directory, final String name) throws IOException
     {
         final String file = directory.resolve(name).toString();
-        BitmapEncoder.saveBitmap(chart, file, BitmapEncoder.BitmapFormat.PNG);
-        VectorGraphicsEncoder.saveVectorGraphic(chart, file, VectorGraphicsEncoder.VectorGraphicsFormat.SVG);
+        ChartEncoder.saveChart(chart, file, "png");
+        ChartEncoder.saveChart(chart, file, "svg");
     }
 }

@@ -48,7 +48,7 @@ import java.util.function.Function;
  * future for half the message timeout (at least 200 ms), or keep blocking for two seconds, the client reports that too,
  * and completes the waiting futures in any order. Each callback that waits then has its own thread. After 4,096
  * platform threads the client starts virtual ones. It counts a call as in flight until its callbacks on a virtual
- * thread have returned. Before JDK 24, such a callback delays others if it blocks inside {@code synchronized}.
+ * thread have returned.
  * <p>
  * <b>Deadlines.</b> A call with a timeout of its own ends by then, whether it waits for room, for a leader or for the
  * reply. The message timeout still limits the wait for the reply to a command that was sent.

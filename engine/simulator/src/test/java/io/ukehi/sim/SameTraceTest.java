@@ -16,12 +16,11 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
- * The same seed produces the same events: every byte of 200 traces, and of some on another JDK, if there is one of
- * at least 21 on this machine. {@code ukehi.sim.seed} is the first seed, {@code ukehi.sim.jdk} the home of a JDK that
- * cannot be found by itself.
+ * The same seed produces the same events: every byte of 200 traces, and of some in another process, on each
+ * supported version of Java that this machine has. {@code ukehi.sim.seed} is the first seed, {@code ukehi.sim.jdk} the
+ * home of a JDK that cannot be found by itself.
  */
 @Tag("compute")
 @Tag("slow")
@@ -31,7 +30,7 @@ class SameTraceTest
     private static final int SEEDS = 200;
     private static final int SEEDS_ELSEWHERE = 20;
     private static final int EVENTS = 5_000;
-    private static final int LEAST_VERSION = 21;
+    private static final int LEAST_VERSION = 25;
     private static final long TIMEOUT_MINUTES = 30;
 
     @Tag("long")
@@ -54,13 +53,11 @@ class SameTraceTest
 
     @Tag("long")
     @Test
-    void shouldLiveThroughTheSameEventsOnAnotherJdk() throws Exception
+    void shouldLiveThroughTheSameEventsInAnotherProcessOnEachJdk() throws Exception
     {
-        final List<Path> homes = otherJdks();
-        assumeTrue(!homes.isEmpty(), "only one version of Java of at least " + LEAST_VERSION + " was found");
         final List<String> here = LongStream.range(BASE, BASE + SEEDS_ELSEWHERE)
             .mapToObj(seed -> TraceDigest.ofAll(seed, EVENTS)).flatMap(List::stream).toList();
-        for (final Path home : homes)
+        for (final Path home : jdks())
         {
             System.out.println("Java " + versionOf(home) + " against " + Runtime.version().feature() + ": " + home);
             assertEquals(here, digestsOf(home), home.toString());
@@ -79,10 +76,10 @@ class SameTraceTest
         }
     }
 
-    /** One home of each version but the present one, where JDKs use to be installed. */
-    private static List<Path> otherJdks() throws IOException
+    /** One home of each version: the present one, and those where JDKs use to be installed. */
+    private static List<Path> jdks() throws IOException
     {
-        final List<Path> candidates = new ArrayList<>();
+        final List<Path> candidates = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"))));
         if (null != System.getProperty("ukehi.sim.jdk"))
         {
             candidates.add(Path.of(System.getProperty("ukehi.sim.jdk")));
@@ -106,7 +103,7 @@ class SameTraceTest
                 }
             }
         }
-        final List<Integer> versions = new ArrayList<>(List.of(Runtime.version().feature()));
+        final List<Integer> versions = new ArrayList<>();
         final List<Path> homes = new ArrayList<>();
         for (final Path home : candidates)
         {

@@ -2,7 +2,6 @@ package io.ukehi.internal.os;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PushbackInputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -38,8 +37,7 @@ public final class TextFile
         {
             throw new IOException(file + " is a directory: name a file");
         }
-        // On JDK 21, the file's own stream asks for its position in readNBytes, which fails for a pipe.
-        try (InputStream in = new PushbackInputStream(Files.newInputStream(file)))
+        try (InputStream in = Files.newInputStream(file))
         {
             final byte[] bytes = in.readNBytes((MAX_MIB << 20) + 1);
             if (bytes.length > MAX_MIB << 20)
@@ -64,11 +62,11 @@ public final class TextFile
         final int b1 = at(bytes, 1);
         if (0xFF == b0 && 0xFE == b1)
         {
-            return 0 == at(bytes, 2) && 0 == at(bytes, 3) ? Charset.forName("UTF-32LE") : StandardCharsets.UTF_16LE;
+            return 0 == at(bytes, 2) && 0 == at(bytes, 3) ? StandardCharsets.UTF_32LE : StandardCharsets.UTF_16LE;
         }
         if (0 == b0 && 0 == b1 && 0xFE == at(bytes, 2))
         {
-            return Charset.forName("UTF-32BE");
+            return StandardCharsets.UTF_32BE;
         }
         if (0xFE == b0 && 0xFF == b1 || 0 == b0 && b1 > 0)
         {

@@ -32,8 +32,8 @@ import java.util.function.Consumer;
  * further thread, the server closes the oldest.
  * <p>
  * The JDK's server keeps silent connections for 30 s, and either takes any number of them or refuses the newest. So it
- * listens only on loopback, and a {@link TcpPort} passes the connections on. Its threads are platform threads, because
- * it reads requests in synchronized methods, which pin a virtual thread on JDK 21.
+ * listens only on loopback, and a {@link TcpPort} passes the connections on. Its threads are platform threads, so
+ * that the program's busy virtual threads cannot hold up a health check.
  */
 public final class HttpEndpoint implements AutoCloseable
 {

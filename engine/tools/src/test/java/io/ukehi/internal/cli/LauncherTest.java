@@ -239,7 +239,7 @@ class LauncherTest
         final Path java = Files.createDirectories(tree.resolve("jdk/bin")).resolve("java");
         Files.writeString(java, "#!/bin/sh\nprintf '%s|' \"$@\"\n");
         assertTrue(java.toFile().setExecutable(true));
-        Files.writeString(tree.resolve("jdk/release"), "JAVA_VERSION=\"21\"\n");
+        Files.writeString(tree.resolve("jdk/release"), "JAVA_VERSION=\"25\"\n");
         final Map<String, String> environment =
             Map.of("UKEHI_NO_BUILD", "1", "PATH", java.getParent() + ":/usr/bin:/bin");
 
@@ -294,7 +294,7 @@ class LauncherTest
         assertTrue(process.waitFor(60, TimeUnit.SECONDS));
         final String said = Files.readString(output);
         assertFalse(said.contains("unbound variable"), said);
-        assertTrue(said.contains("went on") || said.contains("no JDK of at least 21 was found"), said);
+        assertTrue(said.contains("went on") || said.contains("no JDK of at least 25 was found"), said);
     }
 
     @Tag("long")

@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Starts the threads on which {@link Callbacks} completes futures. They are platform threads, because JDK 21 lets a few
- * virtual threads that wait in a monitor stop all others. Only the threads beyond a limit are virtual. Thread-safe.
+ * Starts the threads on which {@link Callbacks} completes futures. They are platform threads, because a few virtual
+ * threads that compute or wait in native code stop all others. Only those beyond a limit are virtual. Thread-safe.
  */
 final class CallbackThreads
 {
