@@ -57,11 +57,13 @@ step_system() { system_tests verify -Dgroups='long & !compute & !search'; }
 # The benchmarks have no such test, and their jar is slow to build.
 step_smoke() { system_tests package -Dgroups='long & smoke' -pl '!benchmarks'; }
 
-# A program chooses its version of Aeron after Ukehi was compiled.
+# A program chooses its version of Aeron after Ukehi was compiled. Aeron Cluster keeps its version here, so two tests
+# that need equal versions are left out.
 step_aeron()
 {
+    local mixed='!AeronPartTest#shouldTakeTheVersionOfTheBuild,!AeronVersionsTest#shouldRefuseAnOldAgronaAtEachStart'
     named_tests engine/system-tests -Daeron.version=1.54.4 -Daeron-cluster.version=1.51.0 \
-        -Dtest='io/ukehi/internal/aeron/**/*Test,NodeMembersTest'
+        -Dtest="io/ukehi/internal/aeron/**/*Test,NodeMembersTest,$mixed"
 }
 
 step_examples()
