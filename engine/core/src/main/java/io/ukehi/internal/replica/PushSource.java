@@ -136,7 +136,7 @@ public final class PushSource implements StreamSource
         {
             return false;
         }
-        subscription.isUndecided = false;
+        subscription.accept();
         if (TOPIC_AT_INDEX == wanted.kind)
         {
             search(subscription, wanted);

@@ -99,6 +99,13 @@ final class StreamSubscription
         requestCount++;
     }
 
+    /** The position belongs to this history. The client hears that at once, and not with its next request. */
+    void accept()
+    {
+        isAnswerDue |= isUndecided;
+        isUndecided = false;
+    }
+
     /** From now on only the room in the client's connection limits what is sent. */
     void waiveCredit()
     {
