@@ -19,7 +19,7 @@ use_benchmarks()
         "$here/benchmarks/src" "$here/benchmarks/pom.xml" -newer "$jar" -type f -print -quit)" ]; }
     then
         echo "ukehi: building the benchmarks (the first time, what they need is fetched: some minutes)" >&2
-        (cd "$here" && JAVA_HOME="${JAVA_HOME:-$jdk}" ./mvnw -q -B -pl benchmarks -am -Dmaven.test.skip=true package) >&2
+        (cd "$here" && JAVA_HOME="$jdk" ./mvnw -q -B -pl benchmarks -am -Dmaven.test.skip=true package) >&2
     fi
 }
 
@@ -59,7 +59,7 @@ build()
     local log
     echo "ukehi: building (the first time, what it needs is fetched: a minute or two)" >&2
     log=$(mktemp)
-    if ! (cd "$here" && JAVA_HOME="${JAVA_HOME:-$jdk}" ./mvnw -q -B -pl engine -am "$skip" package) \
+    if ! (cd "$here" && JAVA_HOME="$jdk" ./mvnw -q -B -pl engine -am "$skip" package) \
         > "$log" 2>&1
     then
         cat "$log" >&2

@@ -16,7 +16,7 @@ good "the manual names the dependency, and says: $install"
 # A local repository of its own, with what this machine's has.
 cp -r "${HOME:-/root}/.m2/repository" repository
 rm -rf repository/io/ukehi
-maven() { MAVEN_OPTS=-Dmaven.repo.local=$work/repository "$work/source/mvnw" -q -B "$@"; }
+maven() { JAVA_HOME=$jdk MAVEN_OPTS=-Dmaven.repo.local=$work/repository "$work/source/mvnw" -q -B "$@"; }
 started=$SECONDS
 if (cd source && read -ra words <<< "$install" && maven "${words[@]:1}") > install.txt 2>&1; then
     good "installed in $((SECONDS - started)) s"
@@ -42,7 +42,7 @@ resolve()
     <dependencies>$2</dependencies>
 </project>
 END
-    if (cd "$1" && maven org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies) > resolve.txt 2>&1
+    if (cd "$1" && maven org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies) > resolve.txt 2>&1
     then
         good "the $1 gets: $(cd "$1/target/dependency" && printf '%s ' *)"
     else

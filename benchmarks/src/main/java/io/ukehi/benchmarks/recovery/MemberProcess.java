@@ -89,7 +89,7 @@ final class MemberProcess implements AutoCloseable
         }
     }
 
-    /** A launcher does without the cache in silence, as with an older JDK or in a directory that it cannot write. */
+    /** A launcher does without the cache in silence, as in a directory that it cannot write. */
     boolean hasAotCache()
     {
         return process.info().commandLine().orElse("").contains("-XX:AOTCache=");
