@@ -7,10 +7,14 @@ import io.aeron.cluster.codecs.SessionCloseEventDecoder;
 import io.aeron.cluster.codecs.SessionKeepAliveDecoder;
 import io.aeron.cluster.codecs.SessionMessageHeaderDecoder;
 import io.aeron.cluster.codecs.SessionOpenEventDecoder;
+import io.ukehi.client.AsyncClient;
+import io.ukehi.client.ClientContext;
 import io.ukehi.client.Outcome;
 import io.ukehi.client.ReplyListener;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.codecs.client.ReplyCode;
+import io.ukehi.internal.client.calls.ProxyCalls;
+import io.ukehi.internal.client.link.ClientAccess;
 import io.ukehi.internal.client.reads.PushReceiver;
 import io.ukehi.push.PushListener;
 import org.agrona.DirectBuffer;
@@ -93,7 +97,9 @@ final class ClusterLink implements PushListener
         this.client = client;
         this.listener = listener;
         greeting = GatewayProtocol.greeting(identity);
-        messages = (PushReceiver)client.receive(this);
+        // Only the messages concern the service's clients, so they need no order with the replies.
+        messages = ClientAccess.of(ClientContext.class, AsyncClient.class).proxyCalls(client, ProxyCalls.class)
+            .pushes().toSession(this);
     }
 
     /** Whether the cluster has a leader that this gateway reaches. */

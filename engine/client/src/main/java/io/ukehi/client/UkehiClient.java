@@ -768,6 +768,9 @@ public final class UkehiClient implements AutoCloseable
      * in order, also if the leader changes. If the session is lost, those of the next one follow, whose numbers begin
      * with 1 again.
      * <p>
+     * From now on, the client delivers replies and these messages in the order of the log. The messages of a command
+     * come before its reply.
+     * <p>
      * The listener is called from {@link #poll} and all calls that wait. There is one such listener; another call
      * replaces it.
      *
@@ -778,7 +781,7 @@ public final class UkehiClient implements AutoCloseable
         final boolean isClaimed = turns.beginCall();
         try
         {
-            return pushes.toSession(listener);
+            return pushes.toSessionInOrder(listener);
         }
         finally
         {

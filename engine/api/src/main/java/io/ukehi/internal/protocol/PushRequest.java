@@ -16,6 +16,8 @@ package io.ukehi.internal.protocol;
  *           index from which on it has all messages
  *        4  as 2, and each piece ends with a record of progress: it has the number 0, and all wanted messages from
  *           before its index are sent. So the client knows where an entry's messages end, and how far a quiet filter is
+ *        5  as 1, and each piece ends with a record of progress. Its 8 bytes are the sequence number of the session's
+ *           last applied command. The node sends it whenever that rises, so the client can merge replies and messages
  * </pre>
  * Only messages that have the filter's bytes at its offset are sent.
  */
@@ -25,6 +27,7 @@ public final class PushRequest
     public static final int TOPIC = 2;
     public static final int TOPIC_AT_INDEX = 3;
     public static final int TOPIC_WITH_PROGRESS = 4;
+    public static final int SESSION_WITH_PROGRESS = 5;
 
     public static final int KIND_FIELD = 0;
     public static final int FILTER_OFFSET_FIELD = 4;
@@ -36,5 +39,10 @@ public final class PushRequest
 
     private PushRequest()
     {
+    }
+
+    public static boolean isOfSession(final int kind)
+    {
+        return SESSION == kind || SESSION_WITH_PROGRESS == kind;
     }
 }

@@ -21,6 +21,7 @@ import static io.ukehi.internal.protocol.PushRequest.ID_FIELD;
 import static io.ukehi.internal.protocol.PushRequest.KIND_FIELD;
 import static io.ukehi.internal.protocol.PushRequest.MAX_FILTER_LENGTH;
 import static io.ukehi.internal.protocol.PushRequest.SESSION;
+import static io.ukehi.internal.protocol.PushRequest.SESSION_WITH_PROGRESS;
 import static io.ukehi.internal.protocol.PushRequest.TOPIC_AT_INDEX;
 import static io.ukehi.internal.protocol.PushRequest.TOPIC_WITH_PROGRESS;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
@@ -62,6 +63,10 @@ public final class PushSource implements StreamSource
         long progress;
         /** The last one that was sent. */
         long sentProgress;
+        /** The session's last applied command: now, in the record of progress, and when all messages were sent. */
+        long lastSequence;
+        long progressSequence;
+        long sentSequence = -1;
         /** Null before the first message is looked for. */
         PushReader reader;
         PushSearch search;
@@ -85,7 +90,7 @@ public final class PushSource implements StreamSource
         }
         final int kind = buffer.getInt(offset + KIND_FIELD, LITTLE_ENDIAN);
         final int filterOffset = buffer.getInt(offset + FILTER_OFFSET_FIELD, LITTLE_ENDIAN);
-        if (kind < SESSION || kind > TOPIC_WITH_PROGRESS || filterOffset < 0 || filterOffset > MAX_FILTER_LENGTH)
+        if (kind < SESSION || kind > SESSION_WITH_PROGRESS || filterOffset < 0 || filterOffset > MAX_FILTER_LENGTH)
         {
             return StreamCode.UNSUPPORTED;
         }
@@ -93,8 +98,14 @@ public final class PushSource implements StreamSource
         buffer.getBytes(offset + FILTER_FIELD, filter);
         subscription.state = new Wanted(
             kind, buffer.getLong(offset + ID_FIELD, LITTLE_ENDIAN), filterOffset, new UnsafeBuffer(filter));
-        subscription.isUndecided = SESSION != kind;
+        subscription.isUndecided = !PushRequest.isOfSession(kind);
         return StreamCode.DATA;
+    }
+
+    @Override
+    public boolean isOfSession(final DirectBuffer buffer, final int offset, final int length)
+    {
+        return length >= FILTER_FIELD && PushRequest.isOfSession(buffer.getInt(offset + KIND_FIELD, LITTLE_ENDIAN));
     }
 
     @Override
@@ -111,7 +122,7 @@ public final class PushSource implements StreamSource
             subscription.end(StreamCode.UNKNOWN, 0);
             return false;
         }
-        if (SESSION == wanted.kind)
+        if (PushRequest.isOfSession(wanted.kind))
         {
             final SessionState session = replica.sessions().get(wanted.id);
             if (null == session)
@@ -124,6 +135,7 @@ public final class PushSource implements StreamSource
                 subscription.end(StreamCode.UNSUPPORTED, 0);
                 return false;
             }
+            wanted.lastSequence = session.lastSequence();
             if (0 == wanted.pacedTerm && pushes.pacing.isPaced(wanted.id) && 0 != leadingTerm() &&
                 subscription.silenceNs(nowNs) < IN_USE_NS)
             {
@@ -216,7 +228,7 @@ public final class PushSource implements StreamSource
     private PushReader newReader(final StreamSubscription subscription, final Wanted wanted)
     {
         final PushReader reader;
-        if (SESSION == wanted.kind)
+        if (PushRequest.isOfSession(wanted.kind))
         {
             reader = PushReader.ofSession(pushes, wanted.id, subscription.position());
         }
@@ -233,7 +245,7 @@ public final class PushSource implements StreamSource
     private boolean send(final StreamSubscription subscription, final Wanted wanted, final long nowNs)
     {
         final PushReader reader = wanted.reader;
-        final int progressLength = TOPIC_WITH_PROGRESS == wanted.kind ? PushRecordEncoder.BLOCK_LENGTH : 0;
+        final int progressLength = progressLengthOf(wanted.kind);
         reader.mark();
         int length = 0;
         int found = reader.poll();
@@ -260,8 +272,11 @@ public final class PushSource implements StreamSource
             if (!subscription.isHalfSent())
             {
                 wanted.progress = PushReader.NONE == found ? replica.appliedIndex() + 1 : reader.index();
+                wanted.progressSequence = wanted.lastSequence;
             }
-            record.wrap(records, length).number(0).index(wanted.progress).length(0).reserved(0);
+            record.wrap(records, length)
+                .number(0).index(wanted.progress).length(progressLength - PushRecordEncoder.BLOCK_LENGTH).reserved(0);
+            records.putLong(length + PushRecordEncoder.BLOCK_LENGTH, wanted.progressSequence, LITTLE_ENDIAN);
             length += progressLength;
         }
         if (0 == length && PushReader.NONE == found && sendCompleteness(subscription, wanted))
@@ -274,6 +289,7 @@ public final class PushSource implements StreamSource
             if (subscription.sendOrKeep(reader.number(), records, 0, length))
             {
                 wanted.sentProgress = wanted.progress;
+                wanted.sentSequence = wanted.progress > replica.appliedIndex() ? wanted.progressSequence : -1;
                 return true;
             }
             reader.reset();
@@ -303,8 +319,8 @@ public final class PushSource implements StreamSource
     private boolean sendCompleteness(final StreamSubscription subscription, final Wanted wanted)
     {
         final long end = replica.appliedIndex() + 1;
-        if (0 == wanted.pacedTerm || !replica.raft().isTransferring() || end <= replica.log().lastIndex() ||
-            end == wanted.sentProgress || subscription.isHalfSent())
+        if (0 == wanted.pacedTerm || SESSION != wanted.kind || !replica.raft().isTransferring() ||
+            end <= replica.log().lastIndex() || end == wanted.sentProgress || subscription.isHalfSent())
         {
             return false;
         }
@@ -320,11 +336,22 @@ public final class PushSource implements StreamSource
         return true;
     }
 
-    /** Without messages, progress goes only with the answer to a request. */
+    private static int progressLengthOf(final int kind)
+    {
+        return switch (kind)
+        {
+            case TOPIC_WITH_PROGRESS -> PushRecordEncoder.BLOCK_LENGTH;
+            case SESSION_WITH_PROGRESS -> PushRecordEncoder.BLOCK_LENGTH + Long.BYTES;
+            default -> 0;
+        };
+    }
+
+    /** Without messages, progress goes only if a reply waits for it, or with the answer to a topic's request. */
     private boolean isProgressDue(final StreamSubscription subscription, final Wanted wanted)
     {
-        return subscription.isAnswerDue() && replica.appliedIndex() >= wanted.sentProgress &&
-            subscription.room() >= PushRecordEncoder.BLOCK_LENGTH;
+        final boolean isDue = PushRequest.isOfSession(wanted.kind) ? wanted.lastSequence != wanted.sentSequence :
+            subscription.isAnswerDue() && replica.appliedIndex() >= wanted.sentProgress;
+        return isDue && subscription.room() >= progressLengthOf(wanted.kind);
     }
 
     private void put(final PushReader reader, final int at, final int recordLength)

@@ -31,4 +31,13 @@ public interface StreamSource
     default void onClosed(final StreamSubscription subscription)
     {
     }
+
+    /**
+     * Whether a request asks for the messages to the client's session. Replies wait for these, so no limit refuses such
+     * a subscription. It replaces the client's earlier one instead.
+     */
+    default boolean isOfSession(final DirectBuffer buffer, final int offset, final int length)
+    {
+        return false;
+    }
 }

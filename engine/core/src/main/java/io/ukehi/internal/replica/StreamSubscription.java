@@ -28,6 +28,8 @@ final class StreamSubscription
     final BufferPool.Loan loan;
     /** What the source keeps with the subscription. */
     Object state;
+    /** As {@link StreamSource#isOfSession}. */
+    boolean isOfSession;
     long sentBytes;
     /** The history of the client's position. Each message tells it, so a source can give the client a later one. */
     long history;

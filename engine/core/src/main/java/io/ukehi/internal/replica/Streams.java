@@ -99,7 +99,8 @@ public final class Streams
         {
             refuse(clientId, id, StreamCode.UNSUPPORTED);
         }
-        else if (!hasRoomFor(clientId) && !makeRoomFor(clientId))
+        else if (!sources.get(kind).isOfSession(buffer, offset, length) &&
+            !hasRoomFor(clientId) && !makeRoomFor(clientId))
         {
             refuse(clientId, id, StreamCode.TOO_MANY);
         }
@@ -116,6 +117,8 @@ public final class Streams
             final StreamCode code = subscription.source.onSubscribe(subscription, buffer, offset, length);
             if (StreamCode.DATA == code)
             {
+                subscription.isOfSession = subscription.source.isOfSession(buffer, offset, length);
+                removeIf(old -> subscription.isOfSession && old.isOfSession && old.clientId == clientId);
                 subscriptions.add(subscription);
             }
             else

@@ -14,6 +14,7 @@ import io.ukehi.codecs.client.SubscribeDecoder;
 import io.ukehi.codecs.client.SubscribeEncoder;
 import io.ukehi.internal.aeron.stream.MessageSeal;
 import io.ukehi.internal.protocol.Block;
+import io.ukehi.internal.protocol.PushRequest;
 import io.ukehi.internal.raft.PayloadRun;
 import io.ukehi.internal.statemachine.SessionState;
 import io.ukehi.sim.SimRandom;
@@ -34,7 +35,6 @@ final class ClientWire
     private static final int WINDOW_LENGTH = 256 * 1024;
 
     private static final int HEADER_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH;
-    private static final int SESSION_KIND = 1;
 
     /** The session whose messages the client has asked for last. */
     long subscribedSessionId;
@@ -135,7 +135,8 @@ final class ClientWire
     private void onSubscribe(final UnsafeBuffer message)
     {
         final SubscribeDecoder subscribe = new SubscribeDecoder().wrapAndApplyHeader(message, 0, header);
-        if (message.capacity() > subscribe.limit() && SESSION_KIND == message.getInt(subscribe.limit(), LITTLE_ENDIAN))
+        if (message.capacity() > subscribe.limit() &&
+            PushRequest.isOfSession(message.getInt(subscribe.limit(), LITTLE_ENDIAN)))
         {
             subscribedSessionId = message.getLong(subscribe.limit() + Long.BYTES, LITTLE_ENDIAN);
         }

@@ -223,6 +223,7 @@ final class Sender extends User implements ReplyListener, QueryListener
         check(null != call, "a command ends once");
         if (Outcome.COMMITTED == outcome)
         {
+            subscribers.forEach(subscriber -> subscriber.onReply(index));
             isLongReply(call.command, buffer, offset, length);
             onCommitted(call, index, Calls.bytes(buffer, offset, length));
             isProven = Phase.HEALTHY == phase && lastCount > 0;

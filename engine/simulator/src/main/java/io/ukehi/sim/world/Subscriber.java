@@ -48,6 +48,8 @@ final class Subscriber implements PushListener, KvWatchListener
     /** What it must get in the end: messages, and for a watch the entries to pass; negative until that is asked. */
     private int wantedCount = -1;
     private long wantedIndex;
+    /** The first entry from which a session's next message or reply may be. */
+    private long orderedIndex;
 
     private Subscriber(final User user, final long topic, final String prefix)
     {
@@ -194,6 +196,7 @@ final class Subscriber implements PushListener, KvWatchListener
             sessionId = user.host.wire.subscribedSessionId;
             next = 1;
             wantedCount = -1;
+            orderedIndex = 0;
         }
         return record.sent(NO_TOPIC == topic, NO_TOPIC == topic ? sessionId : topic);
     }
@@ -224,8 +227,29 @@ final class Subscriber implements PushListener, KvWatchListener
         return next <= sent.size() ? sent.get(next - 1) : null;
     }
 
+    /** The user has got the reply to a command. */
+    void onReply(final long index)
+    {
+        if (NO_TOPIC == topic && null != position)
+        {
+            checkOrder(index);
+            orderedIndex++;
+        }
+    }
+
+    private void checkOrder(final long index)
+    {
+        sent();
+        user.check(index >= orderedIndex, "a session's replies and messages come in the order of the log");
+        orderedIndex = index;
+    }
+
     private void take(final Subscribers.Message message)
     {
+        if (NO_TOPIC == topic)
+        {
+            checkOrder(message.index());
+        }
         user.check(null != position, "a closed subscription gets no messages");
         user.check(!isForeign, "a position of another history gets no messages");
         user.check(message.equals(nextWanted()) && position.get().number() == ++next,

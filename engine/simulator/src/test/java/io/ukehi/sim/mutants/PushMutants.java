@@ -5,6 +5,8 @@ import java.util.List;
 /** Broken rules of the messages to clients, for {@link MutantCatalogue}. */
 final class PushMutants
 {
+    private static final String ORDER = "internal/client/session/SessionOrder";
+
     private PushMutants()
     {
     }
@@ -33,6 +35,14 @@ final class PushMutants
                 "receiver.history(from.history());", ""),
             new Mutant("a reader's exception makes it skip a message", 29, "internal/client/reads/PushReceiver",
                 "onThrown(ex, record.number());", "failures.accept(ex);"),
+            new Mutant("one order: a reply overtakes a message", 147, "internal/client/reads/PushReceiver",
+                "held.length() > 0 || completeBefore > index", "true"),
+            new Mutant("one order: a message overtakes a reply", 147, ORDER,
+                "commands.firstUnanswered() > messages.lastSequence()", "true"),
+            new Mutant("one order: a reply overtakes a lost one", 147, ORDER,
+                "reply.sequence() == commands", "reply.sequence() >= commands"),
+            new Mutant("one order: a reply waits for a message that never comes", 147, "internal/replica/PushSource",
+                "wanted.lastSequence != wanted.sentSequence", "wanted.sentSequence < 0"),
             new Mutant("a reader's watch begins after its revision", 29, "internal/statemachine/PushSearch",
                 "PushMessage.index(page, at) < index", "PushMessage.index(page, at) <= index"),
             new Mutant("a reader's position is refused by a member that is behind", 29, "internal/replica/EndCheck",

@@ -50,7 +50,8 @@ final class Subscriptions
             return;
         }
         final Feed feed = new Feed(id);
-        feed.receiver = isOfSession ? pushes.toSession(feed) : pushes.toTopic(topic, from, 0, new byte[0], feed);
+        feed.receiver =
+            isOfSession ? pushes.toSessionInOrder(feed) : pushes.toTopic(topic, from, 0, new byte[0], feed);
         feeds.add(feed);
         if (isOfSession)
         {

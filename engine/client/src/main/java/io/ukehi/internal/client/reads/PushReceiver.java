@@ -4,7 +4,10 @@ import io.ukehi.codecs.client.PushRecordDecoder;
 import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.codecs.client.StreamDataDecoder;
+import io.ukehi.internal.client.HeldRecords;
+import io.ukehi.internal.client.SessionMessages;
 import io.ukehi.internal.client.Turns;
+import io.ukehi.internal.protocol.PushRequest;
 import io.ukehi.push.Position;
 import io.ukehi.push.PushListener;
 import io.ukehi.push.PushSubscription;
@@ -19,6 +22,7 @@ import static io.ukehi.internal.protocol.PushRequest.FILTER_OFFSET_FIELD;
 import static io.ukehi.internal.protocol.PushRequest.ID_FIELD;
 import static io.ukehi.internal.protocol.PushRequest.KIND_FIELD;
 import static io.ukehi.internal.protocol.PushRequest.SESSION;
+import static io.ukehi.internal.protocol.PushRequest.SESSION_WITH_PROGRESS;
 import static io.ukehi.internal.protocol.PushRequest.TOPIC;
 import static io.ukehi.internal.protocol.PushRequest.TOPIC_AT_INDEX;
 import static io.ukehi.internal.protocol.PushRequest.TOPIC_WITH_PROGRESS;
@@ -31,6 +35,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 public final class PushReceiver implements PushSubscription, StreamReceiver.Handler
 {
     private static final int WINDOW_LENGTH = 256 * 1024;
+    private static final int PROGRESS_LENGTH = PushRecordDecoder.BLOCK_LENGTH + Long.BYTES;
     /** Requests without an answer, after which a member counts as one that knows no subscriptions. */
     private static final int MAX_UNANSWERED = 4;
 
@@ -43,6 +48,8 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
     private final UnsafeBuffer source;
     private final StreamReceiver.Requests link;
     private final boolean isOfSession;
+    /** The messages that wait for earlier replies; null unless they have one order with the replies. */
+    private final HeldRecords held;
     private final long intervalNs;
     private final PushRecordDecoder record = new PushRecordDecoder();
     /** The parts of {@link #position()}. The index is 0 until it is known, and always for a session. */
@@ -56,6 +63,8 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
     /** The index from which on messages are wanted, while their first number is not known; then 0. */
     private long sinceIndex;
     private long completeBefore;
+    private long lastSequence;
+    private boolean isPaused;
     private boolean isAnyMissing;
     private String refusal;
     private long nowNs;
@@ -90,7 +99,8 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
         this.failures = failures;
         this.link = link;
         this.intervalNs = intervalNs;
-        isOfSession = SESSION == kind;
+        isOfSession = PushRequest.isOfSession(kind);
+        held = SESSION_WITH_PROGRESS == kind ? new HeldRecords() : null;
         nextIndex = from.index();
         next = from.number();
         sinceIndex = 0 == next ? nextIndex : 0;
@@ -109,8 +119,21 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
         nowNs = now;
         subscribedNs = now;
         final int ofTopic = isProgressWanted ? TOPIC_WITH_PROGRESS : TOPIC;
-        source.putInt(KIND_FIELD, isOfSession ? SESSION : 0 == sinceIndex ? ofTopic : TOPIC_AT_INDEX, LITTLE_ENDIAN);
+        final int ofSession = null == held ? SESSION : SESSION_WITH_PROGRESS;
+        source.putInt(KIND_FIELD, isOfSession ? ofSession : 0 == sinceIndex ? ofTopic : TOPIC_AT_INDEX, LITTLE_ENDIAN);
+        dropHeld();
         receiver.subscribe(link, 0 == sinceIndex ? next : sinceIndex, source, now);
+    }
+
+    /** Another leader may have another history, and sends these messages again if it has not. */
+    private void dropHeld()
+    {
+        if (null != held)
+        {
+            held.clear();
+            completeBefore = 0;
+            lastSequence = 0;
+        }
     }
 
     /**
@@ -124,6 +147,7 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
     {
         nowNs = now;
         assumeHistory(ofLeader);
+        receiver.pause(isPaused || null != held && held.length() >= WINDOW_LENGTH);
         if (isOfSession && newSessionId != sessionId)
         {
             // The messages of another session begin with 1.
@@ -132,6 +156,7 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
             next = 1;
             lastIndex = 0;
             connects = 0;
+            dropHeld();
             receiver.end();
         }
         if (0 == newConnects || (isOfSession ? 0 == sessionId : 0 == ofLeader && 0 != history()))
@@ -155,7 +180,7 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
     {
         nowNs = now;
         receiver.onStreamData(data, buffer, offset, length, now);
-        if (receiver.isOpen() && 0 == sinceIndex)
+        if (receiver.isOpen() && 0 == sinceIndex && (null == held || 0 == held.length()))
         {
             next = receiver.position();
         }
@@ -165,16 +190,53 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
     @Override
     public void onData(final long position, final DirectBuffer buffer, final int offset, final int length)
     {
-        final int end = offset + length;
+        if (null == held)
+        {
+            deliver(buffer, offset, offset + length, Long.MAX_VALUE);
+        }
+        else if (length >= PROGRESS_LENGTH)
+        {
+            lastSequence = buffer.getLong(offset + length - Long.BYTES, LITTLE_ENDIAN);
+            final int at = held.add(length);
+            held.buffer().putBytes(at, buffer, offset, length);
+        }
+    }
+
+    /** Whether replies have to wait for these messages. A subscription that the leader refuses gets none. */
+    boolean isOrdered()
+    {
+        return null != held && null == refusal && !isClosed;
+    }
+
+    /** As {@link SessionMessages#deliverUpTo}. */
+    boolean deliverUpTo(final long index)
+    {
+        held.removeBefore(deliver(held.buffer(), held.head(), held.head() + held.length(), index));
+        return held.length() > 0 || completeBefore > index;
+    }
+
+    /** As {@link SessionMessages#lastSequence}. */
+    long lastSequence()
+    {
+        return lastSequence;
+    }
+
+    /** Delivers the messages of the entries up to an index. Returns the offset of the first later one, or the end. */
+    private int deliver(final DirectBuffer buffer, final int offset, final int end, final long maxIndex)
+    {
         int at = offset;
-        while (!isClosed && receiver.isOpen() && end - at >= PushRecordDecoder.BLOCK_LENGTH)
+        while (!isClosed && (isOfSession || receiver.isOpen()) && end - at >= PushRecordDecoder.BLOCK_LENGTH)
         {
             record.wrap(buffer, at, PushRecordDecoder.BLOCK_LENGTH, PushRecordDecoder.SCHEMA_VERSION);
             final int messageOffset = at + PushRecordDecoder.BLOCK_LENGTH;
             final int messageLength = record.length();
             if (messageLength < 0 || messageLength > end - messageOffset)
             {
-                return;
+                break;
+            }
+            if (0 != record.number() && record.index() > maxIndex)
+            {
+                return at;
             }
             at = messageOffset + BitUtil.align(messageLength, Long.BYTES);
             if (0 == record.number())
@@ -190,9 +252,10 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
                 passTo(isLastOfEntry && isProgressWanted ? record.index() + 1 : record.index());
                 lastIndex = record.index();
                 next = record.number() + 1;
-                deliver(buffer, messageOffset, messageLength);
+                tell(buffer, messageOffset, messageLength);
             }
         }
+        return end;
     }
 
     /** As {@link StreamReceiver#assumeHistory}. */
@@ -214,7 +277,7 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
         indexHistory = history();
     }
 
-    private void deliver(final DirectBuffer buffer, final int offset, final int length)
+    private void tell(final DirectBuffer buffer, final int offset, final int length)
     {
         try
         {
@@ -368,14 +431,14 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
     }
 
     /** While it is paused, the receiver grants no further credit. Messages that are in flight still arrive. */
-    public void pause(final boolean isPaused)
+    public void pause(final boolean isSo)
     {
-        receiver.pause(isPaused);
+        isPaused = isSo;
     }
 
     /**
      * The index of the log before which a leader has last said that it has sent all messages; 0 if none has. For a
-     * session, only a leader that hands over its leadership says so.
+     * session without an order, only a leader that hands over its leadership says so.
      */
     public long completeBefore()
     {

@@ -1,6 +1,7 @@
 package io.ukehi.internal.client.reads;
 
 import io.ukehi.codecs.client.StreamDataDecoder;
+import io.ukehi.internal.client.SessionMessages;
 import io.ukehi.internal.client.Turns;
 import io.ukehi.internal.protocol.PushRequest;
 import io.ukehi.push.Position;
@@ -12,7 +13,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** A client's subscriptions to messages of the state machine. They follow the leader. One thread. */
-public final class PushSubscriptions
+public final class PushSubscriptions implements SessionMessages
 {
     private static final long MIN_INTERVAL_NS = 1_000_000_000L;
 
@@ -47,12 +48,43 @@ public final class PushSubscriptions
     /** Receives the messages to the client's sessions, from the first one of the present session on. */
     public PushReceiver toSession(final PushListener listener)
     {
+        return toSession(PushRequest.SESSION, listener);
+    }
+
+    /** As {@link #toSession}, in one order with the replies. So the listener must never wait for a reply. */
+    public PushReceiver toSessionInOrder(final PushListener listener)
+    {
+        return toSession(PushRequest.SESSION_WITH_PROGRESS, listener);
+    }
+
+    private PushReceiver toSession(final int kind, final PushListener listener)
+    {
         if (null != ofSession)
         {
             ofSession.close();
         }
-        ofSession = add(PushRequest.SESSION, 0, Position.FIRST, 0, new byte[0], listener);
+        ofSession = add(kind, 0, Position.FIRST, 0, new byte[0], listener);
         return ofSession;
+    }
+
+    @Override
+    public boolean areOrdered()
+    {
+        return null != ofSession && ofSession.isOrdered();
+    }
+
+    @Override
+    public boolean deliverUpTo(final long index)
+    {
+        final PushReceiver receiver = ofSession;
+        // A listener may close its subscription, or replace it.
+        return !areOrdered() || receiver.deliverUpTo(index) && receiver == ofSession || !areOrdered();
+    }
+
+    @Override
+    public long lastSequence()
+    {
+        return null == ofSession ? 0 : ofSession.lastSequence();
     }
 
     /** Whether the messages to the session have arrived up to a number, or are not wanted. */
