@@ -447,7 +447,7 @@
     </sbe:message>
 
     <sbe:message name="PushRecord" id="43" description="One message within a StreamData of the source PUSH; never sent by itself. The message's bytes follow, and zeros up to a multiple of 8 bytes">
-        <field name="number" id="1" type="int64" description="Number of the message in its session or topic: 1, 2, 3, and so on. 0 marks a progress record, which says that all requested messages from entries before its index have been sent"/>
+        <field name="number" id="1" type="int64" description="Number of the message in its session or topic: 1, 2, 3, and so on. 0 marks a progress record, which says that all requested messages from entries before its index have been sent. A negative number says that the messages before its absolute value are no longer kept"/>
         <field name="index" id="2" type="int64" description="Index of the log entry that made the state machine send the message"/>
         <field name="length" id="3" type="int32" description="Length of the message in bytes"/>
         <field name="reserved" id="4" type="int32" description="0"/>

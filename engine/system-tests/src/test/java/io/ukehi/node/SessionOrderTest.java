@@ -5,7 +5,9 @@ import io.ukehi.client.ClientContext;
 import io.ukehi.client.ReplyListener;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.codecs.relay.Source;
+import io.ukehi.push.PushListener;
 import io.ukehi.push.PushSubscription;
+import io.ukehi.raft.ReadConsistency;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.Services;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -55,6 +58,14 @@ class SessionOrderTest extends RelayFixture
             {
                 services.push(header.sessionId(), message, 0, MESSAGE_LENGTH);
             }
+        }
+
+        @Override
+        public boolean onQuery(
+            final long index, final DirectBuffer buffer, final int offset, final int length, final Reply reply)
+        {
+            reply.put(new byte[100 * MESSAGE_LENGTH]);
+            return true;
         }
     }
 
@@ -145,6 +156,58 @@ class SessionOrderTest extends RelayFixture
             client.request(command(1));
             assertEquals(List.of("m1"), heard);
         }
+    }
+
+    @Test
+    void shouldTellOfMissedMessagesInTheirPlaceAndGoOn()
+    {
+        try (UkehiClient client = UkehiClient.connect(context()))
+        {
+            client.receive(new PushListener()
+            {
+                @Override
+                public void onMessage(
+                    final long number, final long index, final DirectBuffer buffer, final int offset, final int length)
+                {
+                    assertEquals(heard.size() + 1, number);
+                    heard.add("m");
+                }
+
+                @Override
+                public void onMissed(final long fromNumber, final long toNumber)
+                {
+                    assertEquals(heard.size() + 1, fromNumber);
+                    LongStream.rangeClosed(fromNumber, toNumber).forEach(number -> heard.add("missed"));
+                }
+            });
+            client.request(command(1));
+            client.request(command(20_000));
+        }
+        assertEquals(20_001, heard.size());
+        assertEquals(List.of("m", "missed", "m"), List.of(heard.getFirst(), heard.get(1), heard.getLast()));
+    }
+
+    @Test
+    void shouldReplyWhileLongAnswersFillTheConnection()
+    {
+        final UnsafeBuffer one = new UnsafeBuffer(command(1));
+        try (UkehiClient client = UkehiClient.connect(context()))
+        {
+            listen(client);
+            final int[] answerCount = {0};
+            for (int queryCount = 0, commandCount = 0; heard.size() < 2; )
+            {
+                while (queryCount - answerCount[0] < 200 &&
+                    client.offerQuery(ReadConsistency.LEASE, UkehiClient.ANY_MEMBER, one, 0, 1) > 0)
+                {
+                    queryCount++;
+                }
+                commandCount += 0 == commandCount && answerCount[0] > 300 && client.offer(one, 0, 1) > 0 ? 1 : 0;
+                client.poll(replies, (id, code, memberId, index, buffer, at, length) -> answerCount[0]++);
+                assertTrue(answerCount[0] < 2000, "the answers keep the message waiting");
+            }
+        }
+        assertEquals(List.of("m1", "r1"), heard);
     }
 
     @Test

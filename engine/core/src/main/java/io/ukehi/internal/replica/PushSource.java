@@ -249,6 +249,18 @@ public final class PushSource implements StreamSource
         reader.mark();
         int length = 0;
         int found = reader.poll();
+        if (PushReader.MISSED == found && SESSION_WITH_PROGRESS == wanted.kind && !subscription.isHalfSent())
+        {
+            // Further messages could be dropped during each new Subscribe, and replies would then wait for ever.
+            length = PushRecordEncoder.BLOCK_LENGTH;
+            if (subscription.room() < length + progressLength)
+            {
+                return false;
+            }
+            reader.next();
+            record.wrap(records, 0).number(-reader.number()).index(0).length(0).reserved(0);
+            found = reader.poll();
+        }
         while (PushReader.MESSAGE == found)
         {
             final int recordLength = BitUtil.align(PushRecordEncoder.BLOCK_LENGTH + reader.length(), Long.BYTES);
@@ -269,14 +281,7 @@ public final class PushSource implements StreamSource
         }
         if (progressLength > 0 && (length > 0 || PushReader.NONE == found && isProgressDue(subscription, wanted)))
         {
-            if (!subscription.isHalfSent())
-            {
-                wanted.progress = PushReader.NONE == found ? replica.appliedIndex() + 1 : reader.index();
-                wanted.progressSequence = wanted.lastSequence;
-            }
-            record.wrap(records, length)
-                .number(0).index(wanted.progress).length(progressLength - PushRecordEncoder.BLOCK_LENGTH).reserved(0);
-            records.putLong(length + PushRecordEncoder.BLOCK_LENGTH, wanted.progressSequence, LITTLE_ENDIAN);
+            putProgress(subscription, wanted, length, PushReader.NONE == found);
             length += progressLength;
         }
         if (0 == length && PushReader.NONE == found && sendCompleteness(subscription, wanted))
@@ -295,10 +300,16 @@ public final class PushSource implements StreamSource
             reader.reset();
             return false;
         }
+        onNothingToSend(subscription, reader, found);
+        return false;
+    }
+
+    private static void onNothingToSend(final StreamSubscription subscription, final PushReader reader, final int found)
+    {
         if (PushReader.MISSED == found)
         {
             subscription.end(StreamCode.POSITION_GONE, reader.missedTo() + 1);
-            return false;
+            return;
         }
         // After a snapshot was loaded, the reader has to find an unfinished message again.
         if (!subscription.isHalfSent())
@@ -309,7 +320,20 @@ public final class PushSource implements StreamSource
         {
             subscription.holdUp();
         }
-        return false;
+    }
+
+    /** The rest of a piece that is half sent must keep its record. */
+    private void putProgress(
+        final StreamSubscription subscription, final Wanted wanted, final int at, final boolean isAtEnd)
+    {
+        if (!subscription.isHalfSent())
+        {
+            wanted.progress = isAtEnd ? replica.appliedIndex() + 1 : wanted.reader.index();
+            wanted.progressSequence = wanted.lastSequence;
+        }
+        final int length = progressLengthOf(wanted.kind) - PushRecordEncoder.BLOCK_LENGTH;
+        record.wrap(records, at).number(0).index(wanted.progress).length(length).reserved(0);
+        records.putLong(at + PushRecordEncoder.BLOCK_LENGTH, wanted.progressSequence, LITTLE_ENDIAN);
     }
 
     /**

@@ -75,7 +75,12 @@ final class ClientBacklog
 
     boolean isEmpty()
     {
-        return !owesReplies() && null == refusal && null == sessionOpened && null == adminReply && queries.isEmpty();
+        return hasOnlyQueries() && queries.isEmpty();
+    }
+
+    boolean hasOnlyQueries()
+    {
+        return !owesReplies() && null == refusal && null == sessionOpened && null == adminReply;
     }
 
     void owe(final long sequence)

@@ -40,7 +40,7 @@ final class PushMutants
             new Mutant("one order: a message overtakes a reply", 147, ORDER,
                 "commands.firstUnanswered() > messages.lastSequence()", "true"),
             new Mutant("one order: a reply overtakes a lost one", 147, ORDER,
-                "reply.sequence() == commands", "reply.sequence() >= commands"),
+                "reply.sequence() > expected", "false"),
             new Mutant("one order: a reply waits for a message that never comes", 147, "internal/replica/PushSource",
                 "wanted.lastSequence != wanted.sentSequence", "wanted.sentSequence < 0"),
             new Mutant("a reader's watch begins after its revision", 29, "internal/statemachine/PushSearch",

@@ -234,7 +234,7 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
             {
                 break;
             }
-            if (0 != record.number() && record.index() > maxIndex)
+            if (record.number() > 0 && record.index() > maxIndex)
             {
                 return at;
             }
@@ -243,6 +243,12 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
             {
                 completeBefore = record.index();
                 passTo(record.index());
+            }
+            else if (-record.number() > next)
+            {
+                final long missed = next;
+                next = -record.number();
+                tellMissed(missed);
             }
             else if (record.number() >= next)
             {

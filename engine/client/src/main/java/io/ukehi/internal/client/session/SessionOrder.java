@@ -41,9 +41,17 @@ final class SessionOrder
         if (!messages.areOrdered() && 0 == held.length())
         {
             commands.onEnded(reply.sequence(), code, reply.index(), reply.token(), buffer, offset, length);
+            return;
         }
-        // A reply after a gap is dropped, since the client sends all commands from the gap on again.
-        else if (reply.sequence() == commands.firstUnansweredFrom(0 == held.length() ? 0 : nextSequence))
+        final long expected = commands.firstUnansweredFrom(0 == held.length() ? 0 : nextSequence);
+        if (reply.sequence() > expected)
+        {
+            // The client sends all commands from the gap on again.
+            return;
+        }
+        // A slow listener must not cost the session, so a repeated reply counts too.
+        commands.onAnswered();
+        if (reply.sequence() >= expected)
         {
             nextSequence = reply.sequence() + 1;
             final int at = held.add(roomOf(length));
