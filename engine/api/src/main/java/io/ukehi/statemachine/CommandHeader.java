@@ -31,7 +31,7 @@ public interface CommandHeader
 
     /**
      * The state machine version that is in force at this command: see {@link StateMachine#rulesVersion()}. A
-     * {@code LogSubscriber} does not know the version and returns 0.
+     * {@code LogSubscriber} tells it only to a {@code MirrorListener}, and otherwise returns 0.
      */
     default int rulesVersion()
     {
@@ -47,9 +47,21 @@ public interface CommandHeader
     /**
      * The name and role with which the sender opened its session. They are the same on every member. The result is null
      * for a client without a certificate, a session that was opened with {@code ukehi.security.plain}, the embedding
-     * program, a timer, and in a {@code LogSubscriber}.
+     * program and a timer. A {@code LogSubscriber} tells them only to a {@code MirrorListener}.
      */
     default ClientIdentity client()
+    {
+        return null;
+    }
+
+    /**
+     * The name that the command's {@linkplain io.ukehi.once.Sender sender} holds. It is the same on every member, and
+     * stays the same when the sender restarts and gets another session. The result is null for a client without a name,
+     * the embedding program and a timer. A {@code LogSubscriber} tells it only to a {@code MirrorListener}.
+     * <p>
+     * A client chooses its own name, so only {@link #client()} proves who it is. The call allocates nothing.
+     */
+    default String senderName()
     {
         return null;
     }

@@ -9,9 +9,7 @@ import io.ukehi.internal.observe.StateView;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.replica.Replayer;
 import io.ukehi.internal.statemachine.CommandLayout;
-import io.ukehi.internal.statemachine.EntryHeader;
 import io.ukehi.internal.statemachine.ForwardingServices;
-import io.ukehi.internal.statemachine.SenderState;
 import io.ukehi.replay.ReplayStep.Outcome;
 import io.ukehi.statemachine.Callback;
 import io.ukehi.statemachine.CommandHeader;
@@ -220,7 +218,7 @@ final class ObservedMachine extends ForwardingStateMachine
                 new Header(at.index(), at.term(), at.token(), at.clusterTimeNs(), id, header.correlationId());
             steps.add(new Step(copy, at.index(), Instant.EPOCH.plusNanos(at.clusterTimeNs()),
                 times.at(at.index(), at.clusterTimeNs()), callback, id,
-                isCommand ? senderOf((EntryHeader)header) : null,
+                isCommand ? senderOf(header) : null,
                 isCommand ? view.command(CommandLayout.commandOf(at)) : null, outcome, result, List.copyOf(messages),
                 rows.take()));
         }
@@ -232,11 +230,9 @@ final class ObservedMachine extends ForwardingStateMachine
         return new ReplayStep.Row(table, view.key(table, key), null == value ? null : view.value(table, value));
     }
 
-    private static String senderOf(final EntryHeader header)
+    private static String senderOf(final CommandHeader header)
     {
-        final SenderState sender = null == header.session() ? null : header.session().sender();
-
-        return null != sender ? sender.name() : null == header.client() ? null : header.client().name();
+        return null != header.senderName() || null == header.client() ? header.senderName() : header.client().name();
     }
 
     private final class ObservedServices extends ForwardingServices implements StateObserver

@@ -179,4 +179,10 @@ final class CallbackContext implements Context
     {
         return Optional.ofNullable(header.client());
     }
+
+    @Override
+    public Optional<String> senderName()
+    {
+        return Optional.ofNullable(header.senderName());
+    }
 }

@@ -28,4 +28,10 @@ public interface Context extends EventContext
 
     /** The name and role in the client's certificate, if it has one. See {@link CommandHeader#client()}. */
     Optional<ClientIdentity> client();
+
+    /** The name that the command's sender holds, if it has one. See {@link CommandHeader#senderName()}. */
+    default Optional<String> senderName()
+    {
+        return Optional.empty();
+    }
 }

@@ -275,6 +275,19 @@ class TypedMachineTest
     }
 
     @Test
+    void shouldShowTheNameOfTheSenderAlsoAfterARestart()
+    {
+        script = (machine, context) -> context.senderName().orElse("nobody");
+        assertEquals("nobody", tester.apply(""));
+        tester.untyped().sender("gateway-7");
+        assertEquals("gateway-7", tester.apply(""));
+        tester.untyped().restart();
+        assertEquals("gateway-7", tester.apply(""));
+        tester.untyped().sender("gateway-8");
+        assertEquals("gateway-8", tester.apply(""));
+    }
+
+    @Test
     void shouldKeepRepliesAndRefusalsUnderTheirKeys()
     {
         script = (machine, context) -> context.index() + " " + context.fencingToken() + " " + context.client();

@@ -59,6 +59,8 @@ final class OnceMachine extends WrappedMachine
             "a command is applied once, and not if it was rejected", node.id(), index);
         Rule.check(0 == call.keySessionId || header.sessionId() == call.keySessionId,
             "a command with a key ends with its session, and so cannot outlive the bar of its key", node.id(), index);
+        Rule.check(null == call.holder || call.holder.name.text.equals(header.senderName()),
+            "the state machine sees the name of a command's sender", node.id(), index);
         if (0 == call.index)
         {
             call.index = index;

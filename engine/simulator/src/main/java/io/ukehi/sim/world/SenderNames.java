@@ -62,7 +62,7 @@ final class SenderNames
     /** A process that wants a name. */
     static final class Holder
     {
-        private final Name name;
+        final Name name;
         private final String process;
         /** What was applied when it took the name; null before. */
         private List<Call> inherited;
