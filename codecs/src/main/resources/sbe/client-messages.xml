@@ -142,8 +142,8 @@
             <validValue name="STOPPED" description="The node stopped before the result was known">11</validValue>
         </enum>
         <enum name="SourceKind" encodingType="uint8" description="The source that a subscription reads">
-            <validValue name="LOG" description="Applied commands of the log, as LogRecords. A position is an index">0</validValue>
-            <validValue name="SNAPSHOT" description="The state machine's records of the newest snapshot, each preceded by its length. The position is the index of the snapshot">1</validValue>
+            <validValue name="LOG" description="Applied commands of the log, as LogRecords. A position is an index. A mirror also gets the events. It sends an int32 after its Subscribe: the number of records that it has of the entry at its position">0</validValue>
+            <validValue name="SNAPSHOT" description="The state machine's records of the newest snapshot, each preceded by its length. The position is the index of the snapshot. A mirror sends an int32 after its Subscribe. Its first record has the state machine version (int32) and the limit of the state (int64)">1</validValue>
             <validValue name="PUSH" description="What the state machine sends to a session or publishes on a topic, as PushRecords. A position is the number of a message">2</validValue>
         </enum>
         <enum name="StreamCode" encodingType="uint8" description="What a StreamData says">
@@ -154,6 +154,7 @@
             <validValue name="TOO_MANY" description="Ended: this client, or all clients together, have reached the limit of subscriptions">4</validValue>
             <validValue name="UNKNOWN" description="The Subscribe only granted credit (its position was -1), but the node does not know this subscription">5</validValue>
             <validValue name="UNDECIDED" description="The subscription continues, but the node does not know yet whether the position belongs to its history">6</validValue>
+            <validValue name="LEAVING" description="Ended: the node is about to stop, or was removed from the cluster. The client turns to another one">7</validValue>
         </enum>
         <enum name="NodeRole" encodingType="uint8">
             <validValue name="RECOVERING">0</validValue>
@@ -435,15 +436,19 @@
         <field name="history" id="10" type="History" description="The history of the position after this data"/>
     </sbe:message>
 
-    <sbe:message name="LogRecord" id="42" description="One command within a StreamData of the source LOG; never sent by itself. The user's bytes follow, and zeros up to a multiple of 8 bytes">
+    <sbe:message name="LogRecord" id="42" description="One command or event within a StreamData of the source LOG; never sent by itself. A command's bytes follow, and zeros up to a multiple of 8 bytes">
         <field name="index" id="1" type="int64" description="Log index of the command"/>
         <field name="term" id="2" type="int64"/>
         <field name="token" id="3" type="int64" description="Fencing token of the command"/>
         <field name="clusterTimeNs" id="4" type="int64" description="Time that the leader wrote into the entry, in nanoseconds since the epoch"/>
         <field name="sessionId" id="5" type="int64" description="Sender: a client's session (greater than 0), or an embedding program (less than 0); 0 if unknown"/>
-        <field name="sequence" id="6" type="int64" description="The number that the sender gave the command"/>
-        <field name="length" id="7" type="int32" description="Length of the user's bytes"/>
-        <field name="reserved" id="8" type="int32" description="0"/>
+        <field name="sequence" id="6" type="int64" description="The number that the sender gave the command; for an event, the timer, session, term, version or limit"/>
+        <field name="length" id="7" type="int32" description="Length of the bytes that follow"/>
+        <field name="rulesVersion" id="8" type="int32" description="The state machine version in force; 0 unless the subscriber is a mirror"/>
+        <field name="ordinal" id="9" type="int32" description="The number of commands and events of this entry that come before"/>
+        <field name="kind" id="10" type="uint8" description="0 for a command; the class LogEvent has the others"/>
+        <field name="isLast" id="11" type="Flag" description="No command or event of this entry follows"/>
+        <field name="reserved" id="12" type="uint16" description="0"/>
     </sbe:message>
 
     <sbe:message name="PushRecord" id="43" description="One message within a StreamData of the source PUSH; never sent by itself. The message's bytes follow, and zeros up to a multiple of 8 bytes">

@@ -68,7 +68,7 @@ class ArchitectureTest
         "internal.aeron", "internal.storage", "internal.segment", "internal.log", "internal.backup", "internal.timing",
         "internal.snapshot", "internal.raft", "internal.consensus", "internal.statemachine", "internal.transport",
         "internal.replica", "internal.http", "internal.cli", "internal.client", "internal.security", "internal.service",
-        "internal.tcp", "internal.connection", "internal.events", "internal.thread", "internal.shm",
+        "internal.tcp", "internal.connection", "internal.events", "internal.thread", "internal.shm", "internal.mirror",
         "internal.inspect", "internal.checks", "internal.archive", "replay", "metrics", "typed", "internal.report",
         "internal.bridge", "internal.relay", "internal.legacy");
 
@@ -115,13 +115,14 @@ class ArchitectureTest
             "internal.backup internal.raft internal.inspect fencing', 'agrona'",
         "internal.raft,         'raft internal.legacy', 'agrona'",
         "internal.consensus,    'fencing raft internal.raft internal.legacy', 'agrona'",
-        "internal.statemachine, 'once raft statemachine internal.raft internal.legacy internal.timing codecs.entry', " +
-            "'agrona'",
+        "internal.mirror,       'statemachine', 'agrona'",
+        "internal.statemachine, 'once raft statemachine internal.raft internal.legacy internal.timing codecs.entry " +
+            "internal.mirror', 'agrona'",
         "internal.checks,       'raft statemachine internal.raft internal.legacy internal.consensus " +
             "internal.statemachine', 'agrona'",
         "internal.replica,      'fencing log raft statemachine internal.storage internal.log internal.snapshot " +
             "internal.raft internal.consensus internal.statemachine internal.checks internal.timing codecs.client " +
-            "codecs.entry internal.archive internal.legacy', 'agrona'",
+            "codecs.entry internal.archive internal.legacy internal.mirror', 'agrona'",
         "replay,                'log push statemachine internal', 'agrona'",
         "testkit,               'fencing log once raft statemachine internal codecs', 'agrona'",
         "internal.events,       '', 'agrona'",
@@ -137,7 +138,8 @@ class ArchitectureTest
         "internal.client,       'once push codecs.client codecs.entry internal.aeron internal.connection " +
             "internal.events internal.shm internal.thread', 'agrona aeron'",
         "client,                'once push raft codecs.client internal.client internal.aeron', 'agrona aeron'",
-        "tap,                   'client codecs.client internal.client push statemachine', 'agrona aeron'",
+        "tap,                   'client codecs.client internal.client push statemachine internal.mirror', " +
+            "'agrona aeron'",
         "partition,             'client', 'agrona'",
         "internal.transport,    'statemachine internal.aeron internal.connection internal.raft internal.segment " +
             "internal.statemachine internal.shm internal.thread internal.timing codecs', 'agrona aeron'",

@@ -15,7 +15,7 @@ import java.util.HexFormat;
  * @param index   the index of the first log entry from which the reader still has something to receive; 0 if it is not
  *                known. If the number is 0 too, the position means "from now on".
  * @param number  the number of a topic's next message; 0 if the index alone determines the position. For a log
- *                subscriber it is 1 while a snapshot is incomplete.
+ *                subscriber it is 1 while a snapshot is incomplete, and above 10^18 between two calls of one entry.
  */
 public record Position(long history, long index, long number)
 {

@@ -1,21 +1,29 @@
 package io.ukehi.tap;
 
 import io.ukehi.codecs.client.LogRecordDecoder;
+import io.ukehi.internal.mirror.LogEvent;
+import io.ukehi.internal.mirror.SessionNames;
+import io.ukehi.statemachine.Callback;
+import io.ukehi.statemachine.ClientIdentity;
 import io.ukehi.statemachine.CommandHeader;
+import io.ukehi.statemachine.SessionEnd;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * Iterates over the commands in a piece of data from the log, and serves as the header of the current command.
- * Allocates nothing.
+ * Iterates over the commands and events in a piece of data from the log, and serves as the header of the current one.
+ * Allocates only for the names of a session.
  */
 final class CommandRecords implements CommandHeader
 {
     private final LogRecordDecoder record = new LogRecordDecoder();
+    /** Of the sessions that have sent a command, and have not ended since. */
+    private final Long2ObjectHashMap<SessionNames> names = new Long2ObjectHashMap<>();
     private DirectBuffer data;
     private int next;
     private int end;
-    /** Commands delivered. */
+    /** Commands and events delivered. */
     long count;
 
     void wrap(final DirectBuffer buffer, final int offset, final int length)
@@ -25,8 +33,30 @@ final class CommandRecords implements CommandHeader
         end = offset + length;
     }
 
-    /** Moves to the next command; false if there is none. */
+    /** The next records may belong to another history, or follow a gap in which sessions have ended. */
+    void forgetNames()
+    {
+        names.clear();
+    }
+
+    /** Moves to the next command or event; false if there is none. */
     boolean next()
+    {
+        while (step())
+        {
+            if (LogEvent.NAMES != record.kind())
+            {
+                return true;
+            }
+            if (!names.containsKey(record.sessionId()))
+            {
+                names.put(record.sessionId(), SessionNames.decode(data, bodyOffset(), record.length()));
+            }
+        }
+        return false;
+    }
+
+    private boolean step()
     {
         if (end - next < LogRecordDecoder.BLOCK_LENGTH)
         {
@@ -42,14 +72,78 @@ final class CommandRecords implements CommandHeader
         return true;
     }
 
-    int commandOffset()
+    private int bodyOffset()
     {
         return record.offset() + LogRecordDecoder.BLOCK_LENGTH;
     }
 
-    int commandLength()
+    /** The number of records of this entry that come before. */
+    int ordinal()
     {
-        return record.length();
+        return record.ordinal();
+    }
+
+    boolean isLastOfEntry()
+    {
+        return 0 != record.isLast();
+    }
+
+    /** Makes the call of the current record. */
+    void tell(final LogListener listener)
+    {
+        if (LogEvent.COMMAND == record.kind())
+        {
+            listener.onCommand(this, data, bodyOffset(), record.length());
+        }
+        else if (listener instanceof final MirrorListener mirror)
+        {
+            tellEvent(mirror, record.kind(), record.sequence());
+        }
+    }
+
+    private void tellEvent(final MirrorListener mirror, final int kind, final long id)
+    {
+        if (Callback.SESSION_CLOSED == LogEvent.callbackOf(kind))
+        {
+            names.remove(id);
+        }
+        switch (kind)
+        {
+            case LogEvent.TIMER -> mirror.onTimer(this, id);
+            case LogEvent.SESSION_OPENED -> mirror.onSessionOpened(id, clusterTimeNs());
+            case LogEvent.CLOSED_BY_CLIENT -> mirror.onSessionClosed(id, clusterTimeNs(), SessionEnd.CLOSED_BY_CLIENT);
+            case LogEvent.SESSION_EXPIRED -> mirror.onSessionClosed(id, clusterTimeNs(), SessionEnd.EXPIRED);
+            case LogEvent.CLOSED_BY_STATE_MACHINE ->
+                mirror.onSessionClosed(id, clusterTimeNs(), SessionEnd.CLOSED_BY_STATE_MACHINE);
+            case LogEvent.NEW_TERM -> mirror.onNewTerm(this);
+            case LogEvent.RULES_VERSION -> mirror.onRulesVersion((int)id);
+            case LogEvent.RULES_VERSION_RAISED -> mirror.onRulesVersionRaised(this);
+            case LogEvent.STATE_LIMIT -> mirror.onStateLimit(id);
+            default -> mirror.onSkipped(this, LogEvent.callbackOf(kind), isOfCommand() ? index() : id);
+        }
+    }
+
+    private boolean isOfCommand()
+    {
+        return LogEvent.COMMAND == (record.kind() & ~LogEvent.SKIPPED);
+    }
+
+    @Override
+    public int rulesVersion()
+    {
+        return record.rulesVersion();
+    }
+
+    @Override
+    public ClientIdentity client()
+    {
+        return names.getOrDefault(sessionId(), SessionNames.NONE).client();
+    }
+
+    @Override
+    public String senderName()
+    {
+        return names.getOrDefault(sessionId(), SessionNames.NONE).sender();
     }
 
     @Override
@@ -85,6 +179,6 @@ final class CommandRecords implements CommandHeader
     @Override
     public long correlationId()
     {
-        return record.sequence();
+        return isOfCommand() ? record.sequence() : 0;
     }
 }

@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.LangUtil;
 import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * A {@link LogSubscriber} without its network: knows the position, subscribes to the log or a snapshot at the connected
@@ -21,6 +22,8 @@ final class LogReceiver
     /** Values of {@link Position#number()}: whether the listener has given up its state for a snapshot. */
     private static final long HAS_STATE = 0;
     private static final long NEEDS_SNAPSHOT = 1;
+    /** Within an entry, the number is this plus the calls that a mirror has got. No topic reaches such numbers. */
+    private static final long WITHIN_ENTRY = 1_000_000_000_000_000_000L;
 
     /** Numbers of subscriptions to snapshots begin here. */
     private static final long SNAPSHOT_IDS = 1L << 32;
@@ -33,6 +36,9 @@ final class LogReceiver
     {
         /** Turns to the next member, and calls {@link LogReceiver#onDisconnected()}. */
         void leave(String reason, long nowNs);
+
+        /** As {@link #leave}, for a member that has said that it stops or was removed. */
+        void onLeaving(long nowNs);
 
         /** Whether the other members have had their turns since data was received. */
         boolean isLastToTry();
@@ -54,10 +60,15 @@ final class LogReceiver
     /** The history that the connected member has announced. */
     private long memberHistory;
     private long nextIndex;
+    /** The calls of that entry that the listener has got, as an int32 for the member. */
+    private final UnsafeBuffer callsOfEntry = new UnsafeBuffer(new byte[Integer.BYTES]);
+    /** Whether the listener of the last poll was a {@link MirrorListener}. */
+    private boolean isMirror;
     /** Whether the listener has given up its state for a snapshot. Then commands are of no use until it has one. */
     private boolean isSnapshotDue;
-    /** Index after the command or snapshot that the listener is about to complete; otherwise 0. */
+    /** The position after the call or snapshot that the listener is about to complete; otherwise the index is 0. */
     private long indexAfterCall;
+    private int callsAfterCall;
     /** Lowest index that members without the wanted commands have named; 0 if none has. */
     private long firstIndex;
     /** Receives the state of a snapshot; null if none is being loaded. */
@@ -70,8 +81,8 @@ final class LogReceiver
     LogReceiver(final Position from, final int windowLength, final long intervalNs, final NanoClock clock)
     {
         this.clock = clock;
-        nextIndex = from.index();
-        isSnapshotDue = from.number() >= NEEDS_SNAPSHOT;
+        isSnapshotDue = NEEDS_SNAPSHOT == from.number();
+        moveTo(from.index(), (int)Math.max(0, from.number() - WITHIN_ENTRY));
         silenceNs = MAX_UNANSWERED * intervalNs;
         log = new StreamReceiver(SourceKind.LOG, 1, windowLength, intervalNs, new LogHandler());
         snapshot = new StreamReceiver(
@@ -79,9 +90,45 @@ final class LogReceiver
         log.history(from.history());
     }
 
+    /** Whether a position may be that of a log subscriber. */
+    static boolean isOfLog(final Position position)
+    {
+        final long calls = position.number() - WITHIN_ENTRY;
+        return position.number() <= NEEDS_SNAPSHOT || calls > 0 && calls <= Integer.MAX_VALUE && position.index() > 0;
+    }
+
+    /** Sets the listener of a poll, or null after it. */
     void listener(final LogListener to)
     {
+        if (null != to && isMirror != to instanceof MirrorListener)
+        {
+            isMirror = !isMirror;
+            loader = null;
+            log.end();
+            snapshot.end();
+        }
+        if (null != to && !isMirror && calls() > 0)
+        {
+            throw new IllegalArgumentException(position() + " lies within an entry: poll with a MirrorListener");
+        }
         listener = to;
+    }
+
+    private int calls()
+    {
+        return callsOfEntry.getInt(0, ByteOrder.LITTLE_ENDIAN);
+    }
+
+    private void moveTo(final long index, final int calls)
+    {
+        nextIndex = index;
+        callsOfEntry.putInt(0, calls, ByteOrder.LITTLE_ENDIAN);
+    }
+
+    private void subscribe(final StreamReceiver receiver, final long from, final long nowNs)
+    {
+        records.forgetNames();
+        receiver.subscribe(link, from, isMirror ? callsOfEntry : null, nowNs);
     }
 
     /** Throws what the listener has thrown. Inside of Aeron's poll, only its error handler would get it. */
@@ -95,7 +142,7 @@ final class LogReceiver
         }
     }
 
-    /** Commands, snapshots and changes of history that the listener has taken. */
+    /** Commands, events, snapshots and changes of history that the listener has taken. */
     long deliveredCount()
     {
         return records.count;
@@ -114,8 +161,13 @@ final class LogReceiver
     Position position()
     {
         return indexAfterCall > 0 ?
-            new Position(history(), indexAfterCall, HAS_STATE) :
-            new Position(history(), nextIndex, isSnapshotDue ? NEEDS_SNAPSHOT : HAS_STATE);
+            new Position(history(), indexAfterCall, numberOf(callsAfterCall)) :
+            new Position(history(), nextIndex, isSnapshotDue ? NEEDS_SNAPSHOT : numberOf(calls()));
+    }
+
+    private static long numberOf(final int calls)
+    {
+        return 0 == calls ? HAS_STATE : WITHIN_ENTRY + calls;
     }
 
     /** A member is connected, or has announced another history. That is 0 while it is not sure of it. */
@@ -149,13 +201,13 @@ final class LogReceiver
         }
         if (!log.isOpen() && !snapshot.isOpen())
         {
-            (isSnapshotDue ? snapshot : log).subscribe(link, nextIndex, null, nowNs);
+            subscribe(isSnapshotDue ? snapshot : log, nextIndex, nowNs);
             return 1;
         }
-        if (log.isOpen())
+        // A member that was restarted may answer an old request, with a position that this one has passed.
+        if (log.isOpen() && log.position() > nextIndex)
         {
-            // A member that was restarted may answer an old request, with a position that this one has passed.
-            nextIndex = Math.max(nextIndex, log.position());
+            moveTo(log.position(), 0);
         }
         final StreamReceiver open = log.isOpen() ? log : snapshot;
         if (open.silenceNs(nowNs) > silenceNs)
@@ -172,7 +224,7 @@ final class LogReceiver
         {
             listener.onOtherHistory(position());
             log.history(memberHistory);
-            nextIndex = 1;
+            moveTo(1, 0);
             firstIndex = 0;
             isSnapshotDue = false;
             records.count++;
@@ -200,7 +252,19 @@ final class LogReceiver
         snapshot.end();
     }
 
-    /** Commands, and the end of the subscription. */
+    private void onRefused(final String text, final StreamCode code)
+    {
+        if (StreamCode.LEAVING == code)
+        {
+            link.onLeaving(clock.nanoTime());
+        }
+        else
+        {
+            link.leave(text + code, clock.nanoTime());
+        }
+    }
+
+    /** Commands, events, and the end of the subscription. */
     private final class LogHandler implements StreamReceiver.Handler
     {
         @Override
@@ -209,24 +273,25 @@ final class LogReceiver
             records.wrap(buffer, offset, length);
             while (!isClosed && records.next())
             {
-                if (records.index() < nextIndex)
+                if (records.index() < nextIndex || records.index() == nextIndex && records.ordinal() < calls())
                 {
                     continue;
                 }
                 // A subscriber that began with the next command must get this one again if the listener throws.
-                nextIndex = records.index();
-                indexAfterCall = nextIndex + 1;
+                moveTo(records.index(), records.ordinal());
+                indexAfterCall = records.isLastOfEntry() ? nextIndex + 1 : nextIndex;
+                callsAfterCall = records.isLastOfEntry() ? 0 : records.ordinal() + 1;
                 try
                 {
-                    listener.onCommand(records, buffer, records.commandOffset(), records.commandLength());
+                    records.tell(listener);
                 }
                 catch (final Throwable ex)
                 {
                     fail(ex);
                     return;
                 }
+                moveTo(indexAfterCall, callsAfterCall);
                 indexAfterCall = 0;
-                nextIndex = records.index() + 1;
                 records.count++;
             }
             firstIndex = 0;
@@ -239,7 +304,7 @@ final class LogReceiver
             final long nowNs = clock.nanoTime();
             if (StreamCode.POSITION_GONE != code)
             {
-                link.leave("refuses the subscription: " + code, nowNs);
+                onRefused("refuses the subscription: ", code);
                 return;
             }
             if (position < log.position())
@@ -250,7 +315,7 @@ final class LogReceiver
             firstIndex = 0 == firstIndex ? position : Math.min(firstIndex, position);
             if (link.isLastToTry())
             {
-                snapshot.subscribe(link, 0, null, nowNs);
+                subscribe(snapshot, 0, nowNs);
             }
             else
             {
@@ -262,20 +327,37 @@ final class LogReceiver
     /** The state that replaces commands which no member has. */
     private final class SnapshotHandler implements StreamReceiver.Handler
     {
+        private long stateLimit;
+
         @Override
         public void onData(final long position, final DirectBuffer buffer, final int offset, final int length)
         {
             try
             {
+                final int first = isMirror && null == loader && !isClosed ? readTerms(buffer, offset) : offset;
                 if (begin(position))
                 {
-                    load(buffer, offset, offset + length);
+                    load(buffer, first, offset + length);
                 }
             }
             catch (final Throwable ex)
             {
                 fail(ex);
             }
+        }
+
+        /** Reads the first record of a mirror, and returns its end. */
+        private int readTerms(final DirectBuffer buffer, final int offset)
+        {
+            final int version = buffer.getInt(offset + Integer.BYTES, ByteOrder.LITTLE_ENDIAN);
+            stateLimit = buffer.getLong(offset + 2 * Integer.BYTES, ByteOrder.LITTLE_ENDIAN);
+            if (version > 0)
+            {
+                // The commands before the snapshot may have a lower version.
+                isSnapshotDue = true;
+                ((MirrorListener)listener).onRulesVersion(version);
+            }
+            return offset + 2 * Integer.BYTES + Long.BYTES;
         }
 
         private boolean begin(final long snapshotIndex)
@@ -319,25 +401,32 @@ final class LogReceiver
         {
             if (StreamCode.POSITION_GONE == code && !isSnapshotDue && link.onNothingThere())
             {
-                fail(new LogGoneException(nextIndex, firstIndex, "no member has a snapshot yet, so wait for one"));
+                fail(new LogGoneException(nextIndex, firstIndex, isMirror ?
+                    "no member has a snapshot that is new enough, so take one or wait for one" :
+                    "no member has a snapshot yet, so wait for one"));
                 return;
             }
             if (StreamCode.ENDED != code)
             {
-                link.leave("refuses to send a snapshot: " + code, clock.nanoTime());
+                onRefused("refuses to send a snapshot: ", code);
                 return;
             }
             try
             {
+                if (begin(position) && listener instanceof final MirrorListener mirror)
+                {
+                    mirror.onStateLimit(stateLimit);
+                }
                 if (begin(position))
                 {
                     log.history(snapshot.history());
                     indexAfterCall = position + 1;
+                    callsAfterCall = 0;
                     loader.onEnd();
                     indexAfterCall = 0;
                     loader = null;
                     isSnapshotDue = false;
-                    nextIndex = position + 1;
+                    moveTo(position + 1, 0);
                     records.count++;
                     firstIndex = 0;
                     link.onProgress();

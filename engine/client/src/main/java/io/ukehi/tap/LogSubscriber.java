@@ -29,18 +29,20 @@ import org.agrona.concurrent.NanoClock;
  * member that does not lead; name only learners to keep the work away from all voters. It needs no session, and adds no
  * entries to the log. A slow subscriber delays nobody.
  * <p>
- * By default the subscriber moves to another member when its member has been silent for a second, or has known no
- * leader for five seconds. It counts towards that member's {@code ukehi.session.limit}. A follower delivers a command
- * only when it knows that the command is committed. It learns that with the next command, or, if none follows, after a
- * sixteenth of the heartbeat interval. A member reads its log at up to 7 MiB/s for all subscribers that are catching
- * up. If the load is higher, so that they would never catch up, each may read twice as fast as the member applies
- * commands.
+ * The subscriber moves to another member at once when its member stops cleanly. By default it also moves when its
+ * member has been silent for a second, or has known no leader for five seconds. It counts towards that member's
+ * {@code ukehi.session.limit}. A follower delivers a command only when it knows that the command is committed. It
+ * learns that with the next command, or, if none follows, after a sixteenth of the heartbeat interval.
+ * <p>
+ * A subscriber that is behind reads as fast as an idle member can send. A busy member lowers the rate of all such
+ * subscribers when its entries become slower, down to 7 MiB/s. Each may still read twice as fast as the member applies
+ * commands, so that it catches up under any load.
  * <p>
  * One member that belongs to another cluster causes no {@link LogListener#onOtherHistory}. The subscriber switches to
  * that cluster when most of its endpoints belong to it, or when no endpoint has served its own cluster for a minute.
  * <p>
- * The subscriber does not deliver changes that have no command, which a state machine makes when a timer fires, or when
- * a session begins or ends.
+ * A state machine also changes without a command: when a timer fires, or when a session begins or ends. Poll with a
+ * {@link MirrorListener} to get these events too.
  * <p>
  * Only one thread at a time may use a subscriber: a poll during another thread's throws an
  * {@link IllegalStateException}. Any thread may close it. The subscriber works only while it is polled. In the steady
@@ -92,7 +94,7 @@ public final class LogSubscriber implements AutoCloseable
     /** As {@link #from(ClientContext, long)}, but resumes at the {@link #position()} of an earlier subscriber. */
     public static LogSubscriber from(final ClientContext ctx, final Position from)
     {
-        if (from.number() > 1)
+        if (!LogReceiver.isOfLog(from))
         {
             throw new IllegalArgumentException(from + " is the position of a watch or a topic, not one of the log");
         }
@@ -115,6 +117,7 @@ public final class LogSubscriber implements AutoCloseable
      * @throws LogGoneException     if the commands are no longer in the log, and the listener takes no snapshot.
      * @throws UkehiClientException if the subscriber is closed, or if the members speak another version of the
      *                              protocol. Then it keeps asking them in later polls.
+     * @throws IllegalArgumentException if the position lies within an entry, and the listener is no mirror.
      * @throws RuntimeException     if the listener throws it; other throwables are passed on too. The same command is
      *                              then delivered again.
      */
@@ -195,9 +198,9 @@ public final class LogSubscriber implements AutoCloseable
     }
 
     /**
-     * Returns the position at which a later subscriber resumes. Inside {@link LogListener#onCommand} it points after
-     * the current command. Unlike {@link #nextIndex()}, a position names the history that it belongs to, and you may
-     * store it in the middle of a snapshot.
+     * Returns the position at which a later subscriber resumes. Inside a call for a command or an event it points after
+     * that call. Unlike {@link #nextIndex()}, a position names the history that it belongs to, and you may store it in
+     * the middle of a snapshot, or between two events of one entry.
      */
     public Position position()
     {

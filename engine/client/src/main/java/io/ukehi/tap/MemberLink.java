@@ -24,7 +24,8 @@ import org.agrona.concurrent.NanoClock;
  * A subscriber's connection to one member of its list. If that member is silent, refuses, or cannot be reached, the
  * next one has its turn. In the first round it passes over the leader and members that replay their log, because the
  * other members are less busy. It uses only the members of its list, since the user may have set those aside for
- * subscribers. Owned by the thread that uses the subscriber; times in nanoseconds.
+ * subscribers. After a member has said that it stops, the subscriber does not wait for members that are out of reach.
+ * Owned by the thread that uses the subscriber; times in nanoseconds.
  */
 final class MemberLink implements ResponseHandler, LogReceiver.Link
 {
@@ -67,6 +68,9 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link
     private int triedCount;
     /** When the subscriber was opened, or last connected to a member with a leader. */
     private long servedNs;
+    /** The last member that has said that it stops or was removed, and when; null if none has. */
+    private Member leaver;
+    private long leftNs;
 
     MemberLink(final ClientContext ctx, final LogReceiver owner)
     {
@@ -128,6 +132,10 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link
 
     private int connect(final long nowNs)
     {
+        if (!isAsked && null != leaver && nowNs - leftNs < connectNs && !mayAnswer(member))
+        {
+            return skip(nowNs);
+        }
         if (!isAsked && transport.requests().connect(member, 1))
         {
             isAsked = true;
@@ -139,6 +147,35 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link
             leave(isAsked ? "no answer" : member.disconnectedReason(), nowNs);
         }
         return 0;
+    }
+
+    /** The publication to a member that has just stopped still counts as connected for a while. */
+    private boolean mayAnswer(final Member other)
+    {
+        return other != leaver && other.isConnected();
+    }
+
+    private int skip(final long nowNs)
+    {
+        for (final Member other : members.all())
+        {
+            if (mayAnswer(other))
+            {
+                leave(member == leaver ? member.remark : member.disconnectedReason(), nowNs);
+                return 1;
+            }
+        }
+        sinceNs = nowNs;
+        return 0;
+    }
+
+    @Override
+    public void onLeaving(final long nowNs)
+    {
+        leaver = member;
+        leftNs = nowNs;
+        triedCount = 0;
+        leave("stops, or was removed", nowNs);
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.ukehi.internal.replica.Room;
 import io.ukehi.internal.replica.Streams;
 import io.ukehi.internal.settings.KeyRoom;
 import io.ukehi.internal.shm.DriverDirectory;
+import io.ukehi.internal.statemachine.EventJournal;
 import io.ukehi.internal.statemachine.Keys;
 import io.ukehi.internal.statemachine.Pushes;
 import io.ukehi.internal.statemachine.Timers;
@@ -52,8 +53,8 @@ final class NodeBudget
     /** Each reader of a snapshot has up to three buffers for a record, and the other sources share three. */
     private static final int SOURCE_BUFFERS = 3 * (BackupStream.LIMIT + 1);
 
-    /** The tables of skipped commands, of topics, and of senders' names. */
-    private static final long TABLES_LENGTH = 47 * MIB / 4;
+    /** The tables of skipped commands, of topics and of senders' names, and the journal of events with its names. */
+    private static final long TABLES_LENGTH = 47 * MIB / 4 + EventJournal.MAX_LENGTH + MIB;
 
     /** A subscription with the longest filter. */
     private static final long SUBSCRIPTION_LENGTH = 9 * 1024;
@@ -64,7 +65,7 @@ final class NodeBudget
         3 * STREAM_LENGTH + 28 * 1024 + Streams.FIRST_OF_CLIENT * SUBSCRIPTION_LENGTH + 8 * 1024;
 
     /** Bytes before and after a long command or message in the record that a subscriber gets. */
-    private static final int RECORD_OVERHEAD = 256;
+    private static final int RECORD_OVERHEAD = 512;
 
     /**
      * The longest term buffer. The driver pauses while it frees a stream, which takes some milliseconds at this length.

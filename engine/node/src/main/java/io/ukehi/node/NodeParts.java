@@ -28,6 +28,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.CloseHelper;
@@ -45,6 +46,7 @@ import org.agrona.concurrent.SystemNanoClock;
  */
 final class NodeParts implements AutoCloseable, Shutdown.Target
 {
+    private static final long DISMISS_TIMEOUT_NS = 200_000_000L;
     private static final long CLOSE_PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(100);
 
     /**
@@ -421,6 +423,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
             clients::close,
             this::awaitCheck,
             this::handOver,
+            this::dismissSubscribers,
             this::endCycle,
             this::awaitEndOfCycle,
             () -> CloseHelper.close(errors, archive),
@@ -498,6 +501,23 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
         while (NodeRole.LEADER.value() == counters.get(NodeCounters.Kind.ROLE) && null == agent.failure() &&
             clock.nanoTime() - beganNs < timeoutNs.get() && !(begun.isDone() && !begun.join().isSuccess()))
         {
+            LockSupport.parkNanos(CLOSE_PAUSE_NS);
+        }
+    }
+
+    /**
+     * Tells the log subscribers to turn to another member, and waits a moment for them to leave. Nothing is sent after
+     * the last cycle, so they would otherwise wait out their timeout.
+     */
+    private void dismissSubscribers()
+    {
+        final AtomicBoolean haveLeft = new AtomicBoolean();
+        final long beganNs = clock.nanoTime();
+        while (null != agent && null == agent.failure() && !agent.hasEnded() && !haveLeft.get() &&
+            clock.nanoTime() - beganNs < DISMISS_TIMEOUT_NS)
+        {
+            agent.execute(replica -> haveLeft.set(agent.dismissSubscribers()));
+            wake();
             LockSupport.parkNanos(CLOSE_PAUSE_NS);
         }
     }

@@ -30,6 +30,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Subscribers of running nodes. */
 @Timeout(120)
@@ -161,6 +163,41 @@ class LogSubscriberTest
                     assertNotEquals(id, subscriber.memberId());
                     cluster.start(id);
                 }
+            }
+            assertEquals(indexes, model.indexes);
+        }
+    }
+
+    /** With these timeouts the subscriber would wait for a silent member longer than the test does. */
+    private static ClientContext patient(final ClientContext context)
+    {
+        return context.keepAliveTimeoutNs(TimeUnit.MINUTES.toNanos(5));
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @EnumSource(value = DriverMode.class, names = {"INVOKER", "EMBEDDED"})
+    void shouldWaitForNoTimeoutWhenMembersStopCleanlyOrAreRemoved(final DriverMode mode) throws Exception
+    {
+        try (TestCluster cluster = new TestCluster(directory, 3))
+        {
+            cluster.settings(context -> context.driverMode(mode)).start();
+            final List<Long> indexes = put(cluster.awaitLeader(), "a", 5);
+            try (LogSubscriber subscriber = LogSubscriber.from(patient(context(cluster, 1, 2, 3)), 1))
+            {
+                awaitLast(subscriber, indexes.getLast());
+                final int stoppedId = subscriber.memberId();
+                cluster.stop(stoppedId);
+                indexes.addAll(put(cluster.awaitLeader(), "b", 5));
+                awaitLast(subscriber, indexes.getLast());
+
+                cluster.start(stoppedId);
+                final UkehiNode leader = cluster.awaitLeader();
+                final int removedId = subscriber.memberId();
+                assertTrue(leader.removeMember(removedId).get(20, TimeUnit.SECONDS).isSuccess());
+                indexes.addAll(put(leader, "c", 5));
+                awaitLast(subscriber, indexes.getLast());
+                assertNotEquals(removedId, subscriber.memberId());
             }
             assertEquals(indexes, model.indexes);
         }

@@ -159,6 +159,8 @@ public enum CoverageMark
     UNAPPLIED_LEFT_OUT,
     /** A node that has loaded a snapshot still knows which commands below it were not applied. */
     UNAPPLIED_KNOWN_AGAIN,
+    /** A node that has loaded a snapshot still knows the events below it. */
+    EVENTS_KNOWN_AGAIN,
     /** A subscriber wants commands that are no longer in the log. */
     SUBSCRIBER_BEHIND_THE_LOG,
     /** A subscriber has got the whole state of a snapshot. */

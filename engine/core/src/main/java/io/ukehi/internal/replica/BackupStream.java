@@ -41,9 +41,15 @@ public final class BackupStream implements StreamSource
     public StreamCode onSubscribe(
         final StreamSubscription subscription, final DirectBuffer buffer, final int offset, final int length)
     {
-        if (length > 0)
+        final boolean isMirror = Integer.BYTES == length;
+        if (length > 0 && !isMirror)
         {
             return StreamCode.UNSUPPORTED;
+        }
+        if (isMirror && replica.snapshotIndex() + 1 < replica.journal().completeFrom())
+        {
+            // The mirror could not go on after this snapshot, and would load it again and again.
+            return StreamCode.POSITION_GONE;
         }
         if (subscriptions.size() >= LIMIT)
         {
@@ -54,6 +60,10 @@ public final class BackupStream implements StreamSource
         if (null == records)
         {
             return 0 == replica.snapshotIndex() ? StreamCode.POSITION_GONE : StreamCode.TOO_MANY;
+        }
+        if (isMirror)
+        {
+            records.addTerms();
         }
         subscriptions.add(subscription);
         subscription.position(records.index());

@@ -3,7 +3,8 @@ package io.ukehi.internal.replica;
 import io.ukehi.internal.bounded.RateLimit;
 
 /**
- * Limits what is read from files for all subscribers together, so that the member has time for its work. Duty-cycle
+ * Limits what is read from files for all subscribers together, so that they use only what the commands leave. A member
+ * that has nothing else to do reads as fast as it can send. Under load a {@link SparePace} sets the rate. Duty-cycle
  * thread.
  */
 public final class ReadRate
@@ -11,12 +12,43 @@ public final class ReadRate
     /** Bytes that may be read at once after a pause. */
     private static final long BURST_LENGTH = 256 * 1024;
 
-    private final RateLimit limit;
-    private boolean isBegun;
+    /** The gaps between the batches of a busy member are shorter than this. */
+    private static final long IDLE_AFTER_NS = 2_000_000;
 
-    public ReadRate(final long bytesPerSecond)
+    /** The factor by which entries may become slower. */
+    private static final double TOLERANCE = 1.1;
+
+    private final RateLimit limit;
+    private final SparePace pace;
+    private boolean isBegun;
+    private boolean isIdle;
+    private long busyNs;
+    private long lastIndex;
+    private long pacedBytes;
+
+    /** @param leastRate the bytes a second that may be read under any load. */
+    public ReadRate(final long leastRate)
     {
-        limit = new RateLimit(bytesPerSecond, BURST_LENGTH);
+        limit = new RateLimit(leastRate, BURST_LENGTH);
+        pace = new SparePace(leastRate, TOLERANCE);
+    }
+
+    /** Called in each cycle, also without a subscriber, to learn how quick entries usually are. */
+    public void onCycle(final Replica replica, final long nowNs)
+    {
+        final long newLastIndex = replica.log().lastIndex();
+        final long doneIndex = replica.doneIndex();
+        if (newLastIndex != lastIndex || doneIndex < lastIndex || replica.hasQueries() || replica.isShortOfTime())
+        {
+            busyNs = nowNs;
+        }
+        lastIndex = newLastIndex;
+        isIdle = Math.abs(nowNs - busyNs) >= IDLE_AFTER_NS;
+        pace.onEntries(lastIndex, doneIndex, nowNs);
+        if (pace.isPeriodOver(nowNs))
+        {
+            limit.change(pace.nextRate(0, 0, pacedBytes, nowNs), BURST_LENGTH);
+        }
     }
 
     /** Whether something may be read for a subscription now. If not, the node looks again soon. */
@@ -27,7 +59,7 @@ public final class ReadRate
             isBegun = true;
             limit.begin(nowNs - 1_000_000_000L);
         }
-        final boolean isOpen = limit.allowance(nowNs) > 0;
+        final boolean isOpen = isIdle || limit.allowance(nowNs) > 0;
         if (!isOpen)
         {
             subscription.holdUp();
@@ -38,6 +70,8 @@ public final class ReadRate
     /** Counts what was read. */
     void use(final long bytes)
     {
-        limit.use(bytes);
+        // The pace must know that something has moved. But a load that begins must not find the speed of an idle time.
+        pacedBytes += isIdle ? 1 : bytes;
+        limit.use(isIdle ? 0 : bytes);
     }
 }

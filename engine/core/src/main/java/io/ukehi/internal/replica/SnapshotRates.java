@@ -58,10 +58,7 @@ final class SnapshotRates
         }
         logBytesOfCycle = appliedBytes - logBytes;
         logBytes = appliedBytes;
-        // Without a flusher, entries are durable in their own cycle. Then only the commit shows a delay.
-        final boolean isLeader = Role.LEADER == raft.role();
-        hasFlusher |= !isLeader && log.durableIndex() < log.lastIndex();
-        final long doneIndex = isLeader || !hasFlusher ? raft.commitIndex() : log.durableIndex();
+        final long doneIndex = doneIndex(raft);
         writing.onEntries(log.lastIndex(), doneIndex, nowNs);
         sending.onEntries(log.lastIndex(), doneIndex, nowNs);
         if (writing.isPeriodOver(nowNs))
@@ -72,6 +69,15 @@ final class SnapshotRates
             limit.change(rate, Math.max(BURST_SLICES * (long)policy.sliceLength(), rate / BURSTS_PER_SECOND));
             raft.snapshots().rate(sending.nextRate(logBytes, logFactor, raft.snapshots().bytesSent(), nowNs));
         }
+    }
+
+    /** The last entry for which this member has done its part. */
+    long doneIndex(final Raft raft)
+    {
+        // Without a flusher, entries are durable in their own cycle. Then only the commit shows a delay.
+        final boolean isLeader = Role.LEADER == raft.role();
+        hasFlusher |= !isLeader && log.durableIndex() < log.lastIndex();
+        return isLeader || !hasFlusher ? raft.commitIndex() : log.durableIndex();
     }
 
     /** The writing begins. */

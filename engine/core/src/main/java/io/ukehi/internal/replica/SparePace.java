@@ -2,6 +2,7 @@ package io.ukehi.internal.replica;
 
 /**
  * Finds the rate at which a snapshot can be written or sent with what the commands leave of CPU, disk and network.
+ * Subscribers that catch up have such a rate too.
  * <p>
  * Nobody can tell in advance which of the three runs short, but each shows in the time that entries take. So the rate
  * rises while entries are about as quick as they were without the snapshot, and falls when they are slower, as in

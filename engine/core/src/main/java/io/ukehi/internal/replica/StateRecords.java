@@ -2,10 +2,12 @@ package io.ukehi.internal.replica;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.snapshot.SnapshotInput;
 import io.ukehi.internal.timing.TimeSlice;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Reads the state machine's records of a snapshot for a subscriber, chunk by chunk, each record after its length. It
@@ -34,6 +36,16 @@ final class StateRecords implements AutoCloseable
             buffer.putBytes(length + Integer.BYTES, record, offset, recordLength);
             length += Integer.BYTES + recordLength;
         }
+    }
+
+    /** Adds the first record of a mirror: the state machine version and the limit of the state. */
+    void addTerms()
+    {
+        final Configuration agreed = Configuration.decode(input.manifest().members());
+        final UnsafeBuffer terms = new UnsafeBuffer(new byte[Integer.BYTES + Long.BYTES]);
+        terms.putInt(0, agreed.rulesVersion(), LITTLE_ENDIAN);
+        terms.putLong(Integer.BYTES, agreed.stateLimit(), LITTLE_ENDIAN);
+        onRecord(RecordWriter.STATE, terms, 0, terms.capacity());
     }
 
     /** Last entry that the state contains. */

@@ -37,6 +37,8 @@ public final class Streams
     private final ArrayList<StreamSubscription> subscriptions = new ArrayList<>();
     /** A recall ends a subscription, and the client's next one must not wait with the quick ones. */
     private final LongHashSet slowClients = new LongHashSet();
+    /** The clients that were told to turn to another member; null unless the node is about to stop. */
+    private LongHashSet dismissed;
     private long cycleNs;
     private int turn;
     private boolean isHeldUp;
@@ -98,6 +100,10 @@ public final class Streams
         else if (!sources.containsKey(kind))
         {
             refuse(clientId, id, StreamCode.UNSUPPORTED);
+        }
+        else if (null != dismissed && SourceKind.PUSH != kind)
+        {
+            refuse(clientId, id, StreamCode.LEAVING);
         }
         else if (!sources.get(kind).isOfSession(buffer, offset, length) &&
             !hasRoomFor(clientId) && !makeRoomFor(clientId))
@@ -176,6 +182,25 @@ public final class Streams
     private void refuse(final long clientId, final long id, final StreamCode code)
     {
         sink.send(clientId, id, 0, 0, 0, 0, code, StreamSubscription.NOTHING, 0, 0);
+    }
+
+    /**
+     * The node is about to stop, so the subscribers of its log and snapshot must turn to another member. Those of
+     * messages follow the leader by themselves. May be called again. Returns whether all have left.
+     */
+    public boolean dismiss()
+    {
+        dismissed = null == dismissed ? new LongHashSet() : dismissed;
+        for (final StreamSubscription subscription : subscriptions)
+        {
+            if (subscription.source != sources.get(SourceKind.PUSH))
+            {
+                subscription.end(StreamCode.LEAVING, subscription.position());
+                dismissed.add(subscription.clientId);
+            }
+        }
+        dismissed.removeIfLong(clientId -> !sink.isConnected(clientId));
+        return dismissed.isEmpty();
     }
 
     /** A client has closed its connection. */

@@ -1,10 +1,10 @@
 package io.ukehi.internal.statemachine;
 
+import io.ukehi.internal.mirror.LogEvent;
 import io.ukehi.internal.protocol.EntryType;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.Terms;
-import io.ukehi.statemachine.Callback;
 import io.ukehi.statemachine.UnknownRulesException;
 
 /** Tells the state machine and its timers what the members have agreed on, from the same entry on everywhere. */
@@ -58,11 +58,19 @@ public final class AppliedLimits
             keys.onFirstTerms(entry.term(), entry.clusterTimeNs());
         }
         final boolean isRaised = agreed.rulesVersion() > state.header.rulesVersion;
+        if (agreed.rulesVersion() != state.header.rulesVersion)
+        {
+            state.record(LogEvent.RULES_VERSION, agreed.rulesVersion());
+        }
+        if (agreed.stateLimit() != stateLimit)
+        {
+            state.record(LogEvent.STATE_LIMIT, agreed.stateLimit());
+        }
         applyRulesVersion(agreed, entry.index());
         applyLimits(agreed);
         if (isRaised)
         {
-            state.change("onRulesVersionRaised", Callback.RULES_VERSION_RAISED, agreed.rulesVersion(),
+            state.change("onRulesVersionRaised", LogEvent.RULES_VERSION_RAISED, agreed.rulesVersion(),
                 () -> state.stateMachine.onRulesVersionRaised(state.header));
         }
     }

@@ -1,6 +1,8 @@
 package io.ukehi.internal.replica;
 
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.codecs.client.LogRecordDecoder;
@@ -8,9 +10,11 @@ import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.fencing.FencingToken;
 import io.ukehi.internal.bounded.BufferPool;
+import io.ukehi.internal.mirror.LogEvent;
 import io.ukehi.internal.protocol.EntryType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -21,11 +25,17 @@ class LogSourceTest extends ReplicaHarness implements StreamSink
 {
     private static final UnsafeBuffer NOTHING = new UnsafeBuffer();
 
+    private record Timer(long index, int ordinal, long id, boolean isLast)
+    {
+    }
+
+    private final List<Timer> timers = new ArrayList<>();
     private final List<String> commands = new ArrayList<>();
     private final List<String> codes = new ArrayList<>();
     private final LogRecordDecoder record = new LogRecordDecoder();
     private Streams streams;
     private long position;
+    private boolean isConnected = true;
 
     @Override
     public int send(
@@ -47,8 +57,15 @@ class LogSourceTest extends ReplicaHarness implements StreamSink
         {
             record.wrap(buffer, at, LogRecordDecoder.BLOCK_LENGTH, LogRecordDecoder.SCHEMA_VERSION);
             final int dataOffset = at + LogRecordDecoder.BLOCK_LENGTH;
-            commands.add(record.index() + " " + record.sequence() + " " +
-                buffer.getStringWithoutLengthAscii(dataOffset, record.length()));
+            if (LogEvent.TIMER == record.kind())
+            {
+                timers.add(new Timer(record.index(), record.ordinal(), record.sequence(), 0 != record.isLast()));
+            }
+            else if (LogEvent.COMMAND == record.kind())
+            {
+                commands.add(record.index() + " " + record.sequence() + " " +
+                    buffer.getStringWithoutLengthAscii(dataOffset, record.length()));
+            }
             at = dataOffset + BitUtil.align(record.length(), Long.BYTES);
         }
         return SENT;
@@ -57,7 +74,7 @@ class LogSourceTest extends ReplicaHarness implements StreamSink
     @Override
     public boolean isConnected(final long clientId)
     {
-        return true;
+        return isConnected;
     }
 
     private void subscribe(final long from)
@@ -65,6 +82,13 @@ class LogSourceTest extends ReplicaHarness implements StreamSink
         streams = new Streams(this, new BufferPool(Long.MAX_VALUE))
             .source(SourceKind.LOG, new LogSource(replica, new ReadRate(1_000_000)));
         streams.onSubscribe(1, 1, SourceKind.LOG, 0, from, 1_000_000, NOTHING, 0, 0);
+    }
+
+    private void mirror(final long id, final long from, final int callsOfEntry, final long credit)
+    {
+        final UnsafeBuffer bytes = new UnsafeBuffer(new byte[Integer.BYTES]);
+        bytes.putInt(0, callsOfEntry, LITTLE_ENDIAN);
+        streams.onSubscribe(1, id, SourceKind.LOG, 0, from, credit, bytes, 0, Integer.BYTES);
     }
 
     private void send()
@@ -136,6 +160,102 @@ class LogSourceTest extends ReplicaHarness implements StreamSink
         }
         assertEquals(replica.appliedIndex() + 1, position);
         assertEquals(older + count, commands.size());
+    }
+
+    @Test
+    void shouldReadOlderEntriesAtFullSpeedOnlyWhileNoCommandIsInFlight()
+    {
+        final int older = 400;
+        for (int i = 1; i <= older; i++)
+        {
+            write(log, 1, i, "x".repeat(900));
+        }
+        hardState.store(1, 0);
+        start(3, older);
+        lead(3);
+        acknowledge();
+        final ReadRate rate = new ReadRate(1);
+        streams = new Streams(this, new BufferPool(Long.MAX_VALUE))
+            .source(SourceKind.LOG, new LogSource(replica, rate));
+        streams.onSubscribe(1, 1, SourceKind.LOG, 0, 1, Long.MAX_VALUE, NOTHING, 0, 0);
+        propose(older + 1, "in flight");
+        for (int i = 0; i < 50; i++)
+        {
+            rate.onCycle(replica, nowNs);
+            send();
+        }
+        assertTrue(commands.size() < older / 10, "older entries wait: " + commands.size());
+
+        acknowledge();
+        for (int i = 0; i < 20; i++)
+        {
+            rate.onCycle(replica, nowNs);
+            send();
+        }
+        assertEquals(older + 1, commands.size());
+    }
+
+    @Test
+    void shouldSendAnEntryOfManyTimersInSeveralMessagesAndResumeWithinIt()
+    {
+        start(1, 0);
+        lead(1);
+        machine.timerCount = 500;
+        propose(1, "a");
+        for (int i = 0; i < 10; i++)
+        {
+            cycle();
+        }
+        subscribe(1);
+        send();
+        assertEquals(List.of(), timers, "only a mirror gets timers");
+
+        final long index = 3;
+        final List<Timer> all = IntStream.range(0, 500).mapToObj(id -> new Timer(index, id, id, 499 == id)).toList();
+        for (long credit = 6_400; credit <= 64_000; credit += 6_400)
+        {
+            mirror(2, index, 0, credit);
+            send();
+            assertEquals(all.subList(0, Math.min(500, (int)credit / LogRecordDecoder.BLOCK_LENGTH)), timers);
+            assertEquals(timers.size() < 500, index == position);
+        }
+
+        timers.clear();
+        mirror(3, index, 123, 1_000_000);
+        send();
+        assertEquals(all.subList(123, 500), timers);
+    }
+
+    @Test
+    void shouldRefuseAMirrorThatHasAPartOfAnEntryWhichThisHistoryLacks()
+    {
+        start(1, 0);
+        lead(1);
+        subscribe(0);
+        streams.onClosed(1);
+        mirror(2, replica.appliedIndex() + 1, 1, 1_000_000);
+        for (int i = 0; i < 5; i++)
+        {
+            send();
+            cycle();
+        }
+        assertEquals("POSITION_GONE -1", codes.getLast());
+    }
+
+    @Test
+    void shouldDismissSubscribersAndRefuseNewOnesBeforeTheMemberStops()
+    {
+        start(1, 0);
+        lead(1);
+        subscribe(0);
+        send();
+        assertFalse(streams.dismiss());
+        send();
+        mirror(2, 1, 0, 1_000_000);
+        assertEquals(List.of("DATA 2", "LEAVING 2", "LEAVING 0"), codes);
+        assertFalse(streams.dismiss(), "the subscriber may not have heard it yet");
+        isConnected = false;
+        assertTrue(streams.dismiss());
     }
 
     @Test

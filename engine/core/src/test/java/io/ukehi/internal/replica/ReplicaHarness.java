@@ -23,6 +23,7 @@ import io.ukehi.internal.statemachine.SessionState;
 import io.ukehi.raft.Role;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
+import io.ukehi.statemachine.Services;
 import io.ukehi.statemachine.SnapshotTask;
 import io.ukehi.statemachine.StateMachine;
 import java.nio.charset.StandardCharsets;
@@ -53,11 +54,20 @@ abstract class ReplicaHarness
         final List<String> calls = new ArrayList<>();
         String poison = "none";
         SnapshotTask snapshotTask;
+        /** The timers that each command sets. They are due at once. */
+        int timerCount;
+        private Services services;
 
         @Override
-        public void onStart()
+        public void onStart(final Services ofEngine)
         {
+            services = ofEngine;
             calls.add("start");
+        }
+
+        @Override
+        public void onTimer(final CommandHeader header, final long timerId)
+        {
         }
 
         @Override
@@ -71,6 +81,10 @@ abstract class ReplicaHarness
                 throw new IllegalStateException("poison");
             }
             calls.add(text);
+            for (int id = 0; id < timerCount; id++)
+            {
+                services.schedule(id, 0);
+            }
             final byte[] answer = (text + "@" + header.index()).getBytes(StandardCharsets.US_ASCII);
             reply.put(new UnsafeBuffer(answer), 0, answer.length);
         }

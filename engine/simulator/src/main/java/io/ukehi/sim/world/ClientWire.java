@@ -10,6 +10,7 @@ import io.ukehi.codecs.client.RedirectDecoder;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.codecs.client.ReplyDecoder;
 import io.ukehi.codecs.client.ReplyRecordDecoder;
+import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.SubscribeDecoder;
 import io.ukehi.codecs.client.SubscribeEncoder;
 import io.ukehi.internal.aeron.stream.MessageSeal;
@@ -135,7 +136,7 @@ final class ClientWire
     private void onSubscribe(final UnsafeBuffer message)
     {
         final SubscribeDecoder subscribe = new SubscribeDecoder().wrapAndApplyHeader(message, 0, header);
-        if (message.capacity() > subscribe.limit() &&
+        if (SourceKind.PUSH == subscribe.source() && message.capacity() > subscribe.limit() &&
             PushRequest.isOfSession(message.getInt(subscribe.limit(), LITTLE_ENDIAN)))
         {
             subscribedSessionId = message.getLong(subscribe.limit() + Long.BYTES, LITTLE_ENDIAN);

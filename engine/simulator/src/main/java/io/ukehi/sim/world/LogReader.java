@@ -3,14 +3,19 @@ package io.ukehi.sim.world;
 import io.ukehi.push.Position;
 import io.ukehi.sim.FaultKind;
 import io.ukehi.sim.SimRandom;
+import io.ukehi.sim.world.MachineCalls.Made;
+import io.ukehi.statemachine.Callback;
 import io.ukehi.statemachine.CommandHeader;
+import io.ukehi.statemachine.SessionEnd;
 import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.tap.LogGoneException;
 import io.ukehi.tap.LogListener;
 import io.ukehi.tap.LogSubscriber;
+import io.ukehi.tap.MirrorListener;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.agrona.DirectBuffer;
@@ -18,13 +23,14 @@ import org.agrona.DirectBuffer;
 /**
  * A user that follows the log with a {@link LogSubscriber}. It throws, closes the subscriber from its listener, and is
  * started again from its position or from one of another history. It must get each applied command once. If the log no
- * longer reaches back, it goes on after a snapshot.
+ * longer reaches back, it goes on after a snapshot. In half of the runs it is a mirror, and must get each of the
+ * {@link MachineCalls} once.
  */
 final class LogReader extends User
 {
     private static final long FAR_BEYOND_THE_LOG = 1L << 40;
 
-    private final Model model = new Model();
+    private final Model model;
     /** Last command of each session that was delivered. */
     private final Map<Long, Long> sequences = new HashMap<>();
     /** Commands without a session that were delivered. */
@@ -33,6 +39,8 @@ final class LogReader extends User
     private LogSubscriber subscriber;
     private boolean isClosed;
     private long nextIndex = 1;
+    /** The calls of that entry that a mirror has got. */
+    private int callCount;
     private boolean isHalfLoaded;
     /** What was committed when the cluster came to rest; negative before. */
     private long wantedIndex = -1;
@@ -42,6 +50,7 @@ final class LogReader extends User
     LogReader(final SimWorld world, final int number, final SimRandom random)
     {
         super(world, number, random);
+        model = 0 == (SimRandom.mix(world.seed()) & 1) ? new Model() : new Mirror();
     }
 
     @Override
@@ -148,15 +157,22 @@ final class LogReader extends User
     {
         check(index >= nextIndex, "a subscriber gets each index once");
         check(index <= world.invariants().committedIndex() + 1, "a subscriber passes only what is committed");
-        for (; nextIndex < index; nextIndex++)
+        for (; nextIndex < index; nextIndex++, callCount = 0)
         {
-            check(!world.workload().isApplied(nextIndex), "a subscriber gets every applied command");
+            if (model instanceof Mirror)
+            {
+                check(callCount == world.machineCalls().at(nextIndex).size(), "a mirror gets every call");
+            }
+            else
+            {
+                check(!world.workload().isApplied(nextIndex), "a subscriber gets every applied command");
+            }
         }
     }
 
-    private final class Model implements LogListener, SnapshotLoader
+    private class Model implements LogListener, SnapshotLoader
     {
-        private long loadedIndex;
+        long loadedIndex;
 
         @Override
         public void onCommand(final CommandHeader command, final DirectBuffer buffer, final int at, final int length)
@@ -166,8 +182,7 @@ final class LogReader extends User
             check(!isHalfLoaded, "no command follows half a snapshot");
             check(index <= world.invariants().committedIndex(), "a subscriber gets only what is committed");
             throwNowAndThen();
-            passTo(index);
-            nextIndex = index + 1;
+            take(command, length);
             if (command.sessionId() > 0)
             {
                 final Long last = sequences.put(command.sessionId(), command.correlationId());
@@ -192,6 +207,12 @@ final class LogReader extends User
                 isClosed = true;
                 subscriber.close();
             }
+        }
+
+        void take(final CommandHeader command, final int length)
+        {
+            passTo(command.index());
+            nextIndex = command.index() + 1;
         }
 
         @Override
@@ -228,24 +249,142 @@ final class LogReader extends User
             continueAt(1);
         }
 
-        private void continueAt(final long index)
+        void continueAt(final long index)
         {
-            if (index < nextIndex)
+            if (index < nextIndex || callCount > 0)
             {
                 sequences.clear();
                 others.clear();
             }
             isHalfLoaded = false;
             nextIndex = index;
+            callCount = 0;
         }
 
-        private void throwNowAndThen()
+        void throwNowAndThen()
         {
             if (happens(100))
             {
                 checkRefused(() -> subscriber.poll(this));
             }
             mayThrow(isHalfLoaded ? 4 : 50);
+        }
+    }
+
+    private final class Mirror extends Model implements MirrorListener
+    {
+        /** What it was told for the snapshot that it loads. */
+        private int loadedVersion;
+        private long loadedLimit;
+
+        @Override
+        void take(final CommandHeader command, final int length)
+        {
+            take(Made.of("onCommand", command, length));
+        }
+
+        private void onEvent(final String method, final Object... arguments)
+        {
+            check(!isForeign && !isHalfLoaded, "no event follows half a snapshot, or a position of another history");
+            throwNowAndThen();
+            take(Made.of(method, arguments));
+            if (0 != subscriber.position().number() && happens(10))
+            {
+                // It is started again within the entry.
+                isClosed = true;
+                subscriber.close();
+            }
+        }
+
+        private void take(final Made call)
+        {
+            final Position after = subscriber.position();
+            passTo(0 == after.number() ? after.index() - 1 : after.index());
+            final List<Made> made = world.machineCalls().at(nextIndex);
+            check(callCount < made.size() && made.get(callCount).equals(call),
+                "a mirror gets the calls that the members have got, once each and in order");
+            callCount++;
+            passTo(after.index());
+        }
+
+        private boolean isOfSnapshot()
+        {
+            return 1 == subscriber.position().number();
+        }
+
+        @Override
+        public void onTimer(final CommandHeader header, final long timerId)
+        {
+            onEvent("onTimer", header, timerId);
+        }
+
+        @Override
+        public void onSessionOpened(final long sessionId, final long clusterTimeNs)
+        {
+            onEvent("onSessionOpened", sessionId, clusterTimeNs);
+        }
+
+        @Override
+        public void onSessionClosed(final long sessionId, final long clusterTimeNs, final SessionEnd reason)
+        {
+            onEvent("onSessionClosed", sessionId, clusterTimeNs, reason);
+        }
+
+        @Override
+        public void onNewTerm(final CommandHeader header)
+        {
+            onEvent("onNewTerm", header);
+        }
+
+        @Override
+        public void onRulesVersion(final int version)
+        {
+            if (isOfSnapshot())
+            {
+                loadedVersion = version;
+                return;
+            }
+            onEvent("onRulesVersion", version);
+        }
+
+        @Override
+        public void onRulesVersionRaised(final CommandHeader header)
+        {
+            onEvent("onRulesVersionRaised", header);
+        }
+
+        @Override
+        public void onStateLimit(final long maxBytes)
+        {
+            if (isOfSnapshot())
+            {
+                loadedLimit = maxBytes;
+                return;
+            }
+            onEvent("onStateLimit", maxBytes);
+        }
+
+        @Override
+        public void onSkipped(final CommandHeader header, final Callback callback, final long id)
+        {
+            onEvent("onSkipped", header, callback, id);
+        }
+
+        @Override
+        public SnapshotLoader onSnapshot(final long wantedIndex, final long snapshotIndex)
+        {
+            check(loadedVersion == world.machineCalls().versionAt(snapshotIndex),
+                "a mirror knows the version of a snapshot before it loads it");
+            loadedVersion = 0;
+            loadedLimit = 0;
+            return super.onSnapshot(wantedIndex, snapshotIndex);
+        }
+
+        @Override
+        public void onEnd()
+        {
+            check(loadedLimit == world.machineCalls().stateLimitAt(loadedIndex), "a mirror knows a snapshot's limit");
+            super.onEnd();
         }
     }
 }

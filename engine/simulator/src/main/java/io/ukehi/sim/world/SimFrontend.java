@@ -85,6 +85,15 @@ final class SimFrontend implements FrontendPort
         return workCount;
     }
 
+    /** The last step of a member that stops cleanly. */
+    void dismissSubscribers(final long nowNs)
+    {
+        if (!service.dismissSubscribers())
+        {
+            service.doWork(nowNs);
+        }
+    }
+
     @Override
     public Outlet open(final String channel, final int streamId)
     {

@@ -162,7 +162,8 @@ final class SimNode implements RaftInvariants.Replica, RunningMember
         final StateMachine started = new ChargedMachine(
             new SlowLoading(world.programs().start(id, random), world.seed() + startCount), costs,
             costNs -> workedNs += world.isHealed() ? 0 : costNs);
-        final StateMachine program = world.hasLongReplies() ? new LongReplies(started, world) : started;
+        final StateMachine program =
+            world.machineCalls().watch(world.hasLongReplies() ? new LongReplies(started, world) : started, this);
         final SessionLimits sessionLimits = settings.sessionLimits(world.hasLongReplies() ?
             random.between(LongReplies.MAX_LENGTH, 4 * LongReplies.MAX_LENGTH) : Long.MAX_VALUE);
         final boolean hasFewTimers = settings.hasFewTimers && world.dialect().isKeyValue();
@@ -342,6 +343,7 @@ final class SimNode implements RaftInvariants.Replica, RunningMember
     void stop()
     {
         clock.worldTime(world.timeNs());
+        frontend.dismissSubscribers(cycleNs);
         isUp = false;
         replica.stop();
         frontend.frontend.close();

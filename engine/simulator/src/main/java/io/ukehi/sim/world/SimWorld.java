@@ -40,6 +40,7 @@ public final class SimWorld
     private final ClientNetwork clientNetwork;
     private final Users users;
     private final Calls calls = new Calls();
+    private final MachineCalls machineCalls = new MachineCalls();
     private final BlockEvents blocks = new BlockEvents(this);
     private final RequestKeys keys;
     private final SenderNames names = new SenderNames(this);
@@ -420,6 +421,11 @@ public final class SimWorld
     RaftInvariants invariants()
     {
         return invariants;
+    }
+
+    MachineCalls machineCalls()
+    {
+        return machineCalls;
     }
 
     NodeEvents nodeEvents()

@@ -44,8 +44,8 @@ final class BlockMutants
             new Mutant("blocks: a snapshot begins where a cycle has paused", 142,
                 "internal/replica/ReplicaSnapshots", "isDue && !isDueInFrame", "isDue"),
             new Mutant("blocks: a reader begins with the first command of its frame", 142, "internal/replica/LogSource",
-                "final boolean isSent = send(", "if (reader.cursor.skippedCount() > 0) log.read(from - " +
-                "reader.cursor.skippedCount(), to, RUN_LENGTH, reader.cursor); final boolean isSent = send("));
+                "final long sentBefore =", "if (reader.cursor.skippedCount() > 0) log.read(from - " +
+                "reader.cursor.skippedCount(), to, RUN_LENGTH, reader.cursor); final long sentBefore ="));
     }
 
     private static List<Mutant> ofFrames()

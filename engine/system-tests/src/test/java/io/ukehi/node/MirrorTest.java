@@ -1,0 +1,356 @@
+package io.ukehi.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ukehi.Await;
+import io.ukehi.client.ClientContext;
+import io.ukehi.client.UkehiClient;
+import io.ukehi.push.Position;
+import io.ukehi.statemachine.Callback;
+import io.ukehi.statemachine.CommandHeader;
+import io.ukehi.statemachine.Reply;
+import io.ukehi.statemachine.Services;
+import io.ukehi.statemachine.SessionEnd;
+import io.ukehi.statemachine.SnapshotLoader;
+import io.ukehi.statemachine.SnapshotTask;
+import io.ukehi.statemachine.StateMachine;
+import io.ukehi.tap.LogSubscriber;
+import io.ukehi.tap.MirrorListener;
+import java.io.File;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A copy of a state machine that only a log subscriber feeds. */
+@Tag("long")
+@Timeout(120)
+class MirrorTest
+{
+    private static final byte REST = 1;
+    private static final byte SHUT_OUT = 2;
+    private static final int ORDERS = 2_000;
+    private static final long FAULTY_TIMER = 77;
+
+    @TempDir
+    private Path directory;
+
+    private final Map<Integer, Book> books = new ConcurrentHashMap<>();
+    private final Copy copy = new Copy();
+    private LogSubscriber subscriber;
+
+    /** Its digest covers each call with all arguments, and their order. */
+    private static final class Book implements StateMachine
+    {
+        final Set<String> seen = ConcurrentHashMap.newKeySet();
+        volatile long digest = 1;
+        volatile long restingCount;
+        /** Null in the copy, which needs no result of them. */
+        private Services services;
+
+        private void mix(final String call, final CommandHeader header, final long... values)
+        {
+            seen.add(call);
+            digest = 31 * (31 * digest + call.hashCode()) + Arrays.hashCode(values);
+            if (null != header)
+            {
+                digest = 31 * digest + Arrays.hashCode(new long[]{
+                    header.index(), header.term(), header.fencingToken(), header.clusterTimeNs(), header.sessionId(),
+                    header.correlationId(), header.rulesVersion()});
+            }
+        }
+
+        @Override
+        public void onStart(final Services ofEngine)
+        {
+            services = ofEngine;
+        }
+
+        @Override
+        public int rulesVersion()
+        {
+            return 3;
+        }
+
+        @Override
+        public void onCommand(
+            final CommandHeader header, final DirectBuffer buffer, final int at, final int length, final Reply reply)
+        {
+            mix("command of " + header.senderName(), header, length);
+            final byte order = 0 == length ? 0 : buffer.getByte(at);
+            restingCount += REST == order ? ORDERS : 0;
+            for (int id = 0; null != services && REST == order && id < ORDERS; id++)
+            {
+                services.schedule(header.index() * ORDERS + id, header.clusterTimeNs() + 300_000_000);
+            }
+            if (null != services && SHUT_OUT == order)
+            {
+                services.close(header.sessionId());
+            }
+        }
+
+        @Override
+        public void onTimer(final CommandHeader header, final long timerId)
+        {
+            if (FAULTY_TIMER == timerId % ORDERS)
+            {
+                throw new IllegalStateException("faulty timer");
+            }
+            mix("timer", header, timerId);
+            restingCount--;
+        }
+
+        @Override
+        public boolean undoCallback()
+        {
+            restingCount--;
+            return true;
+        }
+
+        /** It must leave the same state as {@link #undoCallback()}. */
+        @Override
+        public void onSkipped(final CommandHeader header, final Callback callback, final long id)
+        {
+            seen.add("skipped " + callback + " " + id % ORDERS);
+            restingCount--;
+        }
+
+        @Override
+        public void onSessionOpened(final long sessionId, final long clusterTimeNs)
+        {
+            mix("opened", null, sessionId, clusterTimeNs);
+        }
+
+        @Override
+        public void onSessionClosed(final long sessionId, final long clusterTimeNs, final SessionEnd reason)
+        {
+            mix(reason.name(), null, sessionId, clusterTimeNs);
+        }
+
+        @Override
+        public void onNewTerm(final CommandHeader header)
+        {
+            mix("term", header);
+        }
+
+        @Override
+        public long stateDigest()
+        {
+            return digest;
+        }
+
+        @Override
+        public SnapshotTask onTakeSnapshot()
+        {
+            final UnsafeBuffer record = new UnsafeBuffer(new byte[2 * Long.BYTES]);
+            record.putLong(0, digest);
+            record.putLong(Long.BYTES, restingCount);
+            return writer -> writer.write(record, 0, record.capacity());
+        }
+
+        @Override
+        public SnapshotLoader onLoadSnapshot()
+        {
+            seen.add("snapshot");
+            return (buffer, offset, length) ->
+            {
+                digest = buffer.getLong(offset);
+                restingCount = buffer.getLong(offset + Long.BYTES);
+            };
+        }
+    }
+
+    private final class Copy implements MirrorListener
+    {
+        final Book book = new Book();
+        /** Where the program has ended between two timers of one entry. */
+        final List<Position> stops = new ArrayList<>();
+        int version;
+
+        @Override
+        public void onCommand(final CommandHeader header, final DirectBuffer buffer, final int at, final int length)
+        {
+            book.onCommand(header, buffer, at, length, null);
+        }
+
+        @Override
+        public void onTimer(final CommandHeader header, final long timerId)
+        {
+            book.onTimer(header, timerId);
+            if (400 == timerId % ORDERS)
+            {
+                stops.add(subscriber.position());
+                subscriber.close();
+                subscriber = null;
+            }
+        }
+
+        @Override
+        public void onSkipped(final CommandHeader header, final Callback callback, final long id)
+        {
+            book.onSkipped(header, callback, id);
+        }
+
+        @Override
+        public void onSessionOpened(final long sessionId, final long clusterTimeNs)
+        {
+            book.onSessionOpened(sessionId, clusterTimeNs);
+        }
+
+        @Override
+        public void onSessionClosed(final long sessionId, final long clusterTimeNs, final SessionEnd reason)
+        {
+            book.onSessionClosed(sessionId, clusterTimeNs, reason);
+        }
+
+        @Override
+        public void onNewTerm(final CommandHeader header)
+        {
+            book.onNewTerm(header);
+        }
+
+        @Override
+        public void onRulesVersion(final int newVersion)
+        {
+            version = newVersion;
+        }
+
+        @Override
+        public SnapshotLoader onSnapshot(final long wantedIndex, final long snapshotIndex)
+        {
+            assertEquals(3, version);
+            return book.onLoadSnapshot();
+        }
+    }
+
+    private NodeContext withBook(final NodeContext context)
+    {
+        books.put(context.memberId(), new Book());
+        return context.stateMachine(books.get(context.memberId())).sessionTimeout(Duration.ofSeconds(2));
+    }
+
+    private static ClientContext context(final TestCluster cluster)
+    {
+        return new ClientContext().embeddedDriver(true).endpoints(cluster.endpoints());
+    }
+
+    /** Polls until the copy has had a call, no order rests, and all members have the copy's digest. */
+    private void awaitCopy(final TestCluster cluster, final String call)
+    {
+        Await.await(() ->
+        {
+            if (null == subscriber)
+            {
+                subscriber = LogSubscriber.from(context(cluster),
+                    copy.stops.isEmpty() ? Position.ofIndex(1) : Position.parse(copy.stops.getLast().toString()));
+            }
+            subscriber.poll(copy, Duration.ofMillis(10));
+            return null != subscriber && copy.book.seen.contains(call) && 0 == copy.book.restingCount &&
+                books.values().stream().allMatch(book -> book.digest == copy.book.digest);
+        });
+    }
+
+    @Test
+    void shouldHaveTheMembersDigestThroughTimersEndedSessionsAndAFailover() throws Exception
+    {
+        try (TestCluster cluster = new TestCluster(directory, 3))
+        {
+            final int leaderId = cluster.settings(this::withBook).start().awaitLeader().context().memberId();
+            try (UkehiClient gateway = UkehiClient.connect(context(cluster).sender("gateway")))
+            {
+                gateway.request(new byte[]{REST});
+            }
+            awaitCopy(cluster, "CLOSED_BY_CLIENT");
+
+            try (UkehiClient silent = UkehiClient.connect(context(cluster)))
+            {
+                silent.request(new byte[]{REST});
+                cluster.stop(leaderId);
+                books.remove(leaderId);
+                awaitCopy(cluster, "EXPIRED");
+            }
+            try (UkehiClient rogue = UkehiClient.connect(context(cluster).sender("rogue")))
+            {
+                rogue.request(new byte[]{SHUT_OUT});
+            }
+            cluster.start(leaderId);
+            awaitCopy(cluster, "CLOSED_BY_STATE_MACHINE");
+
+            assertEquals(Set.of("term", "opened", "command of gateway", "command of null", "command of rogue", "timer",
+                "skipped TIMER 77", "CLOSED_BY_CLIENT", "EXPIRED", "CLOSED_BY_STATE_MACHINE"), copy.book.seen);
+            assertEquals(2, copy.stops.stream().filter(stop -> stop.number() > 1).count());
+            try (LogSubscriber plain = LogSubscriber.from(context(cluster), copy.stops.getFirst()))
+            {
+                assertThrows(IllegalArgumentException.class, () -> plain.poll((header, buffer, at, length) -> {}));
+            }
+        }
+        finally
+        {
+            CloseHelper.close(subscriber);
+        }
+    }
+
+    @Test
+    void shouldGetTheEventsAndNamesFromBeforeTheSnapshotWithWhichTheMemberHasStarted() throws Exception
+    {
+        try (TestCluster cluster = new TestCluster(directory, 1))
+        {
+            snapshotAndStop(cluster);
+            cluster.start(1);
+            cluster.awaitLeader();
+            awaitCopy(cluster, "command of gateway");
+            assertFalse(copy.book.seen.contains("snapshot"));
+        }
+        finally
+        {
+            CloseHelper.close(subscriber);
+        }
+    }
+
+    @Test
+    void shouldBeginWithTheSnapshotIfTheMemberHasLostTheEventsBelowIt() throws Exception
+    {
+        try (TestCluster cluster = new TestCluster(directory, 1))
+        {
+            assertTrue(snapshotAndStop(cluster).delete());
+            cluster.start(1);
+            cluster.awaitLeader();
+            awaitCopy(cluster, "term");
+            assertEquals(Set.of("snapshot", "term"), copy.book.seen);
+        }
+        finally
+        {
+            CloseHelper.close(subscriber);
+        }
+    }
+
+    /** Returns the note of the snapshot. */
+    private File snapshotAndStop(final TestCluster cluster)
+    {
+        final UkehiNode node = cluster.settings(context -> withBook(context).snapshotEntries(0)).start().awaitLeader();
+        try (UkehiClient gateway = UkehiClient.connect(context(cluster).sender("gateway")))
+        {
+            gateway.request(new byte[]{REST});
+        }
+        Await.await(() -> 0 == books.get(1).restingCount && books.get(1).seen.contains("CLOSED_BY_CLIENT"));
+        node.takeSnapshot();
+        final File snapshots = directory.resolve("node-1").resolve("snapshot").toFile();
+        Await.await(() -> 1 == snapshots.listFiles((parent, name) -> name.endsWith(".note")).length);
+        cluster.stop(1);
+        return snapshots.listFiles((parent, name) -> name.endsWith(".note"))[0];
+    }
+}
