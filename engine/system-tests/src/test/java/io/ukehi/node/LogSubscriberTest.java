@@ -96,18 +96,26 @@ class LogSubscriberTest
         }
         for (final CompletableFuture<CommandResult> result : results)
         {
-            indexes.add(result.get(20, TimeUnit.SECONDS).index());
+            assertEquals(CommandOutcome.COMMITTED, result.get(20, TimeUnit.SECONDS).outcome());
+            indexes.add(result.get().index());
         }
         return indexes;
     }
 
     private void awaitLast(final LogSubscriber subscriber, final long index)
     {
-        Await.await(() ->
+        try
         {
-            subscriber.poll(model, Duration.ofMillis(10));
-            return subscriber.nextIndex() > index;
-        });
+            Await.await(() ->
+            {
+                subscriber.poll(model, Duration.ofMillis(10));
+                return subscriber.nextIndex() > index;
+            });
+        }
+        catch (final AssertionError ex)
+        {
+            throw new AssertionError(subscriber.describeMembers().replace('\n', ';'), ex);
+        }
     }
 
     @Tag("long")
@@ -194,7 +202,8 @@ class LogSubscriberTest
                 cluster.start(stoppedId);
                 final UkehiNode leader = cluster.awaitLeader();
                 final int removedId = subscriber.memberId();
-                assertTrue(leader.removeMember(removedId).get(20, TimeUnit.SECONDS).isSuccess());
+                // The leader refuses the change until the restarted member has answered.
+                Await.await(() -> leader.removeMember(removedId).join().isSuccess());
                 indexes.addAll(put(leader, "c", 5));
                 awaitLast(subscriber, indexes.getLast());
                 assertNotEquals(removedId, subscriber.memberId());

@@ -17,6 +17,7 @@ import io.ukehi.statemachine.SessionEnd;
 import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.statemachine.SnapshotTask;
 import io.ukehi.statemachine.StateMachine;
+import io.ukehi.tap.LogGoneException;
 import io.ukehi.tap.LogSubscriber;
 import io.ukehi.tap.MirrorListener;
 import java.io.File;
@@ -26,8 +27,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -43,6 +46,8 @@ class MirrorTest
 {
     private static final byte REST = 1;
     private static final byte SHUT_OUT = 2;
+    private static final byte FLOOD = 3;
+    private static final int FLOOD_ORDERS = 100_000;
     private static final int ORDERS = 2_000;
     private static final long FAULTY_TIMER = 77;
 
@@ -96,6 +101,12 @@ class MirrorTest
             for (int id = 0; null != services && REST == order && id < ORDERS; id++)
             {
                 services.schedule(header.index() * ORDERS + id, header.clusterTimeNs() + 300_000_000);
+            }
+            restingCount += FLOOD == order ? FLOOD_ORDERS : 0;
+            final Random random = new Random(header.index());
+            for (int i = 0; null != services && FLOOD == order && i < FLOOD_ORDERS; i++)
+            {
+                services.schedule(random.nextLong() / ORDERS * ORDERS, header.clusterTimeNs() + i);
             }
             if (null != services && SHUT_OUT == order)
             {
@@ -331,6 +342,34 @@ class MirrorTest
             cluster.awaitLeader();
             awaitCopy(cluster, "term");
             assertEquals(Set.of("snapshot", "term"), copy.book.seen);
+        }
+        finally
+        {
+            CloseHelper.close(subscriber);
+        }
+    }
+
+    @Test
+    void shouldAskForANewSnapshotIfTheMemberHasForgottenEventsAfterItsNewest() throws Exception
+    {
+        try (TestCluster cluster = new TestCluster(directory, 1))
+        {
+            snapshotAndStop(cluster);
+            cluster.start(1);
+            for (int i = 0; i < 5; i++)
+            {
+                cluster.awaitLeader().submit(new UnsafeBuffer(new byte[]{FLOOD}), 0, 1).get(20, TimeUnit.SECONDS);
+                Await.await(() -> 0 == books.get(1).restingCount);
+            }
+            subscriber = LogSubscriber.from(context(cluster), 1);
+            final LogGoneException gone =
+                assertThrows(LogGoneException.class, () -> subscriber.poll(copy, Duration.ofSeconds(60)));
+            assertTrue(gone.getMessage().contains("no member has a snapshot that is new enough"), gone.getMessage());
+
+            final long index = cluster.node(1).counter(NodeCounters.Kind.APPLIED_INDEX);
+            cluster.node(1).takeSnapshot();
+            Await.await(() -> cluster.node(1).counter(NodeCounters.Kind.SNAPSHOT_INDEX) >= index);
+            awaitCopy(cluster, "snapshot");
         }
         finally
         {
