@@ -169,7 +169,9 @@ class LogSubscriberTest
                     indexes.addAll(put(cluster.awaitLeader(), "b", 50));
                     awaitLast(subscriber, indexes.getLast());
                     assertNotEquals(id, subscriber.memberId());
-                    cluster.start(id);
+                    final UkehiNode restarted = cluster.start(id);
+                    // As in a rolling restart: the leader needs this member when the next one stops.
+                    Await.await(() -> restarted.health().isReady());
                 }
             }
             assertEquals(indexes, model.indexes);
