@@ -1,6 +1,7 @@
 package io.ukehi.example;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.Await;
@@ -10,14 +11,20 @@ import io.ukehi.client.UkehiClient;
 import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvTransaction;
 import io.ukehi.node.UkehiNode;
+import io.ukehi.tap.LogListener;
+import io.ukehi.tap.LogSubscriber;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -41,6 +48,35 @@ class ReadModelPageTest
         final String page = Manual.page("read-models.md").replaceFirst("(?s).*## A table in a database", "");
         final String sample = page.substring(page.indexOf("```java\n") + "```java\n".length(), page.indexOf("```\n"));
         assertTrue(sample.contains("watchPrefix") && Manual.isExcerpt(sample));
+    }
+
+    @Tag("long")
+    @Test
+    void shouldShowTheSenderTheExpiryAndTheEndOfTheSessionInTheDropCopy() throws Exception
+    {
+        final LogListener copy = Sample.of("read-models.md", "class DropCopy", directory).create("DropCopy");
+        try (UkehiNode node = UkehiNode.launch(new LocalMembers(1).context(1, directory)))
+        {
+            final String endpoint = "1=" + node.context().ownAddress().clientEndpoint();
+            final long sessionId;
+            try (UkehiClient client = UkehiClient.connect(new ClientContext().endpoints(endpoint).sender("gateway")))
+            {
+                new KvClient(client).commit(new KvTransaction().put("offer", "5", 1));
+                sessionId = client.sessionId();
+            }
+            try (LogSubscriber subscriber = LogSubscriber.from(new ClientContext().endpoints(endpoint), 1))
+            {
+                final SortedSet<String> lines = new TreeSet<>();
+                Await.await(() ->
+                {
+                    lines.addAll(Sample.printedBy(() -> subscriber.poll(copy, Duration.ofMillis(10))));
+                    return lines.size() >= 3;
+                });
+                assertLinesMatch(List.of("gateway has sent an order in session " + sessionId,
+                    "order -?\\d+ has expired at \\d+", "session " + sessionId + " has ended: CLOSED_BY_CLIENT"),
+                    List.copyOf(lines));
+            }
+        }
     }
 
     private static Map<String, Long> table() throws SQLException
