@@ -8,8 +8,8 @@ import io.ukehi.statemachine.StateMachine;
 /**
  * A listener that gets each call that may change the state of a member's {@link StateMachine}: the commands, and the
  * events between them. The calls have the same order and the same arguments as on a member. Their headers also have the
- * state machine version, the sender's name and the client's identity. So the listener can feed a copy of the state
- * machine.
+ * state machine version, the sender's name and the client's identity. So the listener can {@linkplain #feeding feed} a
+ * copy of the state machine.
  * <p>
  * If a method throws, {@code poll} throws the same exception, and the next poll begins with this call again. One entry
  * of the log can make many calls, so resume from {@link LogSubscriber#position()}, and not from an index.
@@ -20,6 +20,22 @@ import io.ukehi.statemachine.StateMachine;
  */
 public interface MirrorListener extends LogListener
 {
+    /**
+     * Starts a copy of the members' state machine, and returns a listener that passes each call and snapshot on to it.
+     * Subscribe from index 1, and call {@link StateMachine#onStop()} when you are done.
+     * <p>
+     * The copy's replies are dropped. Its {@link io.ukehi.statemachine.Services} do nothing, and return 0 or true. So
+     * it has the members' digest unless its state depends on these results. A machine with tables computes them itself.
+     * It differs only if the members have refused a timer at their limit, or have let its unique ids jump after a
+     * restore or a recovery of the quorum.
+     *
+     * @param copy a new object of the members' build. Only the thread that polls may use it.
+     */
+    static MirrorListener feeding(final StateMachine copy)
+    {
+        return new MachineFeed(copy);
+    }
+
     /** As {@link StateMachine#onTimer}. */
     default void onTimer(final CommandHeader header, final long timerId)
     {

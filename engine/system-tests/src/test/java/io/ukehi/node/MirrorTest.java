@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.Await;
+import io.ukehi.client.AsyncClient;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.push.Position;
 import io.ukehi.statemachine.Callback;
 import io.ukehi.statemachine.CommandHeader;
+import io.ukehi.statemachine.ForwardingStateMachine;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.Services;
 import io.ukehi.statemachine.SessionEnd;
@@ -20,7 +22,14 @@ import io.ukehi.statemachine.StateMachine;
 import io.ukehi.tap.LogGoneException;
 import io.ukehi.tap.LogSubscriber;
 import io.ukehi.tap.MirrorListener;
+import io.ukehi.typed.Context;
+import io.ukehi.typed.MessageType;
+import io.ukehi.typed.Refused;
+import io.ukehi.typed.Table;
+import io.ukehi.typed.TypedClient;
+import io.ukehi.typed.TypedMachine;
 import java.io.File;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,8 +38,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -55,7 +66,8 @@ class MirrorTest
     private Path directory;
 
     private final Map<Integer, Book> books = new ConcurrentHashMap<>();
-    private final Copy copy = new Copy();
+    private final Copy copy = new Copy(new Book());
+    private final MirrorListener feed = MirrorListener.feeding(copy);
     private LogSubscriber subscriber;
 
     /** Its digest covers each call with all arguments, and their order. */
@@ -64,7 +76,6 @@ class MirrorTest
         final Set<String> seen = ConcurrentHashMap.newKeySet();
         volatile long digest = 1;
         volatile long restingCount;
-        /** Null in the copy, which needs no result of them. */
         private Services services;
 
         private void mix(final String call, final CommandHeader header, final long... values)
@@ -98,17 +109,17 @@ class MirrorTest
             mix("command of " + header.senderName(), header, length);
             final byte order = 0 == length ? 0 : buffer.getByte(at);
             restingCount += REST == order ? ORDERS : 0;
-            for (int id = 0; null != services && REST == order && id < ORDERS; id++)
+            for (int id = 0; REST == order && id < ORDERS; id++)
             {
                 services.schedule(header.index() * ORDERS + id, header.clusterTimeNs() + 300_000_000);
             }
             restingCount += FLOOD == order ? FLOOD_ORDERS : 0;
             final Random random = new Random(header.index());
-            for (int i = 0; null != services && FLOOD == order && i < FLOOD_ORDERS; i++)
+            for (int i = 0; FLOOD == order && i < FLOOD_ORDERS; i++)
             {
                 services.schedule(random.nextLong() / ORDERS * ORDERS, header.clusterTimeNs() + i);
             }
-            if (null != services && SHUT_OUT == order)
+            if (SHUT_OUT == order)
             {
                 services.close(header.sessionId());
             }
@@ -185,23 +196,23 @@ class MirrorTest
         }
     }
 
-    private final class Copy implements MirrorListener
+    private final class Copy extends ForwardingStateMachine
     {
-        final Book book = new Book();
+        final Book book;
         /** Where the program has ended between two timers of one entry. */
         final List<Position> stops = new ArrayList<>();
         int version;
 
-        @Override
-        public void onCommand(final CommandHeader header, final DirectBuffer buffer, final int at, final int length)
+        Copy(final Book book)
         {
-            book.onCommand(header, buffer, at, length, null);
+            super(book);
+            this.book = book;
         }
 
         @Override
         public void onTimer(final CommandHeader header, final long timerId)
         {
-            book.onTimer(header, timerId);
+            super.onTimer(header, timerId);
             if (400 == timerId % ORDERS)
             {
                 stops.add(subscriber.position());
@@ -211,40 +222,42 @@ class MirrorTest
         }
 
         @Override
-        public void onSkipped(final CommandHeader header, final Callback callback, final long id)
-        {
-            book.onSkipped(header, callback, id);
-        }
-
-        @Override
-        public void onSessionOpened(final long sessionId, final long clusterTimeNs)
-        {
-            book.onSessionOpened(sessionId, clusterTimeNs);
-        }
-
-        @Override
-        public void onSessionClosed(final long sessionId, final long clusterTimeNs, final SessionEnd reason)
-        {
-            book.onSessionClosed(sessionId, clusterTimeNs, reason);
-        }
-
-        @Override
-        public void onNewTerm(final CommandHeader header)
-        {
-            book.onNewTerm(header);
-        }
-
-        @Override
         public void onRulesVersion(final int newVersion)
         {
             version = newVersion;
         }
 
         @Override
-        public SnapshotLoader onSnapshot(final long wantedIndex, final long snapshotIndex)
+        public SnapshotLoader onLoadSnapshot()
         {
             assertEquals(3, version);
-            return book.onLoadSnapshot();
+            return super.onLoadSnapshot();
+        }
+    }
+
+    /** Uses each service, and keeps the results in its state. */
+    static final class Desk extends TypedMachine<Long, Long, Long>
+    {
+        private final Table<Long, String> orders = table(1, Long.class, String.class);
+        private final MessageType<Long> news = messages(1, Long.class);
+        volatile int expiredCount;
+
+        @Override
+        protected Long apply(final Long delayMs, final Context context)
+        {
+            final long id = context.newUniqueId();
+            context.schedule(id, Duration.ofMillis(delayMs));
+            orders.put(id, context.senderName() + " " + context.push(context.sessionId(), news, id) + " " +
+                context.cancel(id + 1));
+            Refused.unless(delayMs > 0, "an order must rest");
+            return id;
+        }
+
+        @Override
+        protected void applyTimer(final long id, final Context context)
+        {
+            orders.put(id, orders.get(id) + " expired as " + context.publish(1, news, id));
+            expiredCount++;
         }
     }
 
@@ -269,7 +282,7 @@ class MirrorTest
                 subscriber = LogSubscriber.from(context(cluster),
                     copy.stops.isEmpty() ? Position.ofIndex(1) : Position.parse(copy.stops.getLast().toString()));
             }
-            subscriber.poll(copy, Duration.ofMillis(10));
+            subscriber.poll(feed, Duration.ofMillis(10));
             return null != subscriber && copy.book.seen.contains(call) && 0 == copy.book.restingCount &&
                 books.values().stream().allMatch(book -> book.digest == copy.book.digest);
         });
@@ -320,7 +333,7 @@ class MirrorTest
     {
         try (TestCluster cluster = new TestCluster(directory, 1))
         {
-            snapshotAndStop(cluster);
+            tradeAndStop(cluster);
             cluster.start(1);
             cluster.awaitLeader();
             awaitCopy(cluster, "command of gateway");
@@ -337,7 +350,7 @@ class MirrorTest
     {
         try (TestCluster cluster = new TestCluster(directory, 1))
         {
-            assertTrue(snapshotAndStop(cluster).delete());
+            assertTrue(tradeAndStop(cluster).delete());
             cluster.start(1);
             cluster.awaitLeader();
             awaitCopy(cluster, "term");
@@ -354,7 +367,7 @@ class MirrorTest
     {
         try (TestCluster cluster = new TestCluster(directory, 1))
         {
-            snapshotAndStop(cluster);
+            tradeAndStop(cluster);
             cluster.start(1);
             for (int i = 0; i < 5; i++)
             {
@@ -363,7 +376,7 @@ class MirrorTest
             }
             subscriber = LogSubscriber.from(context(cluster), 1);
             final LogGoneException gone =
-                assertThrows(LogGoneException.class, () -> subscriber.poll(copy, Duration.ofSeconds(60)));
+                assertThrows(LogGoneException.class, () -> subscriber.poll(feed, Duration.ofSeconds(60)));
             assertTrue(gone.getMessage().contains("no member has a snapshot that is new enough"), gone.getMessage());
 
             final long index = cluster.node(1).counter(NodeCounters.Kind.APPLIED_INDEX);
@@ -377,16 +390,66 @@ class MirrorTest
         }
     }
 
-    /** Returns the note of the snapshot. */
-    private File snapshotAndStop(final TestCluster cluster)
+    @Test
+    void shouldFeedATypedMachineFromTheLogAndFromASnapshot() throws Exception
     {
-        final UkehiNode node = cluster.settings(context -> withBook(context).snapshotEntries(0)).start().awaitLeader();
+        final AtomicLong digest = new AtomicLong();
+        try (TestCluster cluster = new TestCluster(directory, 1))
+        {
+            final Desk first = new Desk();
+            cluster.settings(context -> context.stateMachine(first).snapshotEntries(0)).start().awaitLeader();
+            try (AsyncClient gateway = AsyncClient.connect(context(cluster).sender("gateway")))
+            {
+                final TypedClient<Long, Long, Long> desk = new TypedClient<>(gateway, first.codecs());
+                desk.submit(50L).join();
+                assertThrows(CompletionException.class, () -> desk.submit(0L).join());
+                desk.submit(20L).join();
+            }
+            Await.await(() -> 2 == first.expiredCount);
+            final File note = stopAfterSnapshot(cluster);
+            cluster.settings(context -> context.snapshotEntries(0).stateMachine(new ForwardingStateMachine(new Desk())
+            {
+                @Override
+                public long stateDigest()
+                {
+                    digest.set(super.stateDigest());
+                    return digest.get();
+                }
+            }));
+            for (final int firedCount : new int[]{2, 0})
+            {
+                cluster.start(1);
+                cluster.awaitLeader();
+                final Desk desk = new Desk();
+                final MirrorListener ofDesk = MirrorListener.feeding(desk);
+                try (LogSubscriber mirror = LogSubscriber.from(context(cluster), 1))
+                {
+                    Await.await(() -> !mirror.poll(ofDesk, Duration.ofMillis(10)) && mirror.nextIndex() > 1 &&
+                        digest.get() == desk.stateDigest());
+                }
+                assertEquals(firedCount, desk.expiredCount);
+                desk.onStop();
+                cluster.stop(1);
+                Files.deleteIfExists(note.toPath());
+            }
+        }
+    }
+
+    private File tradeAndStop(final TestCluster cluster)
+    {
+        cluster.settings(context -> withBook(context).snapshotEntries(0)).start().awaitLeader();
         try (UkehiClient gateway = UkehiClient.connect(context(cluster).sender("gateway")))
         {
             gateway.request(new byte[]{REST});
         }
         Await.await(() -> 0 == books.get(1).restingCount && books.get(1).seen.contains("CLOSED_BY_CLIENT"));
-        node.takeSnapshot();
+        return stopAfterSnapshot(cluster);
+    }
+
+    /** Returns the note of the snapshot. */
+    private File stopAfterSnapshot(final TestCluster cluster)
+    {
+        cluster.node(1).takeSnapshot();
         final File snapshots = directory.resolve("node-1").resolve("snapshot").toFile();
         Await.await(() -> 1 == snapshots.listFiles((parent, name) -> name.endsWith(".note")).length);
         cluster.stop(1);
