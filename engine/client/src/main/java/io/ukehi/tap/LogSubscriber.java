@@ -34,9 +34,9 @@ import org.agrona.concurrent.NanoClock;
  * {@code ukehi.session.limit}. A follower delivers a command only when it knows that the command is committed. It
  * learns that with the next command, or, if none follows, after a sixteenth of the heartbeat interval.
  * <p>
- * A subscriber that is behind reads as fast as an idle member can send. A busy member lowers the rate of all such
- * subscribers when its entries become slower, down to 7 MiB/s. Each may still read twice as fast as the member applies
- * commands, so that it catches up under any load.
+ * A subscriber that is behind reads as fast as an idle member can send. A busy member reads 7 to 28 MiB/s for all such
+ * subscribers, and less the more its entries slow down. Each may also read twice as fast as the member applies
+ * commands, because it could not catch up otherwise.
  * <p>
  * One member that belongs to another cluster causes no {@link LogListener#onOtherHistory}. The subscriber switches to
  * that cluster when most of its endpoints belong to it, or when no endpoint has served its own cluster for a minute.

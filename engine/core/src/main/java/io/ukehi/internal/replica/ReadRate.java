@@ -18,6 +18,10 @@ public final class ReadRate
     /** The factor by which entries may become slower. */
     private static final double TOLERANCE = 1.1;
 
+    /** The pace does not see a delay before the log, and noise may hide one in it. So under load it has a bound. */
+    private static final int MAX_FACTOR = 4;
+
+    private final long maxRate;
     private final RateLimit limit;
     private final SparePace pace;
     private boolean isBegun;
@@ -29,6 +33,7 @@ public final class ReadRate
     /** @param leastRate the bytes a second that may be read under any load. */
     public ReadRate(final long leastRate)
     {
+        maxRate = MAX_FACTOR * leastRate;
         limit = new RateLimit(leastRate, BURST_LENGTH);
         pace = new SparePace(leastRate, TOLERANCE);
     }
@@ -47,7 +52,7 @@ public final class ReadRate
         pace.onEntries(lastIndex, doneIndex, nowNs);
         if (pace.isPeriodOver(nowNs))
         {
-            limit.change(pace.nextRate(0, 0, pacedBytes, nowNs), BURST_LENGTH);
+            limit.change(Math.min(maxRate, pace.nextRate(0, 0, pacedBytes, nowNs)), BURST_LENGTH);
         }
     }
 
