@@ -63,31 +63,39 @@ final class AeronClusterSystem implements EchoSystem
     private static final int POLL_LIMIT = 26;
     private static final String UDP = "aeron:udp?term-length=" + System.getProperty(AeronTuning.TERM_LENGTH, "8m");
 
+    /** What its service and its client do. */
+    enum Application
+    {
+        ECHO, PACKED_ECHO, BOOK
+    }
+
     /** The client's, then those of the members; none if all are on this machine. */
     private final List<String> hosts;
     private final ThreadingMode threading;
-    private final boolean isPacked;
+    private final Application application;
 
     AeronClusterSystem(final List<String> hosts, final ThreadingMode threading)
     {
-        this(hosts, threading, false);
+        this(hosts, threading, Application.ECHO);
     }
 
-    /**
-     * @param threading of the members' media drivers.
-     * @param isPacked  whether the application is the {@link PackedEcho}.
-     */
-    AeronClusterSystem(final List<String> hosts, final ThreadingMode threading, final boolean isPacked)
+    /** @param threading of the members' media drivers. */
+    AeronClusterSystem(final List<String> hosts, final ThreadingMode threading, final Application application)
     {
         this.hosts = hosts;
         this.threading = threading;
-        this.isPacked = isPacked;
+        this.application = application;
     }
 
     @Override
     public String title()
     {
-        return isPacked ? PackedEcho.TITLE : Systems.REFERENCE;
+        return switch (application)
+        {
+            case ECHO -> Systems.REFERENCE;
+            case PACKED_ECHO -> PackedEcho.TITLE;
+            case BOOK -> BookService.TITLE;
+        };
     }
 
     private String host(final int memberId)
@@ -131,7 +139,12 @@ final class AeronClusterSystem implements EchoSystem
                 .replayStreamId(stream(memberId, 4))
                 .snapshotStreamId(stream(memberId, 5))
                 .idleStrategySupplier(() -> Drivers.idle(AeronTuning.CLUSTER_IDLE, settings))
-                .clusteredService(isPacked ? new PackedEcho.Service() : new EchoService()));
+                .clusteredService(switch (application)
+                {
+                    case ECHO -> new EchoService();
+                    case PACKED_ECHO -> new PackedEcho.Service();
+                    case BOOK -> new BookService();
+                }));
         return () -> CloseHelper.quietCloseAll(container, consensusModule, archive, driver);
     }
 
@@ -258,8 +271,19 @@ final class AeronClusterSystem implements EchoSystem
                 .ingressEndpoints(settings.join(",", id -> (id - 1) + "=" + endpoint(settings, id, INGRESS_PORT)))
                 .egressChannel(UDP + "|endpoint=" + host(0) + ":0");
         }
-        return isPacked ? new PackedEcho.Client(new PackedReplies(connection, context)) :
-            new Client(connection, context);
+        return switch (application)
+        {
+            case ECHO -> new Client(connection, context);
+            case PACKED_ECHO -> new PackedEcho.Client(new PackedReplies(connection, context));
+            case BOOK -> new Trader(trader -> new Client(connection, context)
+            {
+                @Override
+                void onReply(final DirectBuffer buffer, final int offset, final int length, final EchoListener listener)
+                {
+                    trader.onMessage(buffer, offset, length);
+                }
+            });
+        };
     }
 
     private static final class PackedReplies extends Client

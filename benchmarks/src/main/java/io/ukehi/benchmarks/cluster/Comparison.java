@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
     showDefaultValues = true)
 final class Comparison implements Callable<Integer>
 {
-    /** The bytes of a command. */
+    /** The bytes of a command of the echo. */
     static final int LENGTH = 64;
     /** Ukehi's defaults allow no more. */
     static final int MAX_IN_FLIGHT = 65_536;
@@ -51,7 +51,8 @@ final class Comparison implements Callable<Integer>
 
     @Option(names = "--systems", split = ",",
         defaultValue = "ukehi," + UkehiSystem.IPC + "," + EmbeddedSystem.TITLE + "," + FloorSystem.TITLE,
-        description = "The systems that take turns with Aeron Cluster.")
+        description = "The systems that take turns with Aeron Cluster. " + BookSystem.TITLE + " stands alone: " +
+            "with it, both sides run an order book instead of the echo.")
     private List<String> systems;
 
     @Option(names = "--aeron", split = ",", paramLabel = "KIND", defaultValue = "64k,8k,1408," + PACKED,
@@ -62,6 +63,10 @@ final class Comparison implements Callable<Integer>
     @Option(names = "--outstanding", split = ",", defaultValue = "1024,4096,16384," + MAX_IN_FLIGHT,
         description = "The numbers in flight among which a sweep finds each system's best. One number needs no sweep.")
     private List<Integer> outstanding;
+
+    @Option(names = "--rate", paramLabel = "PER_SECOND", defaultValue = "0",
+        description = "Also compares the p99 at this many commands a second. 0 leaves that out.")
+    private int perSecond;
 
     @Option(names = "--rounds", defaultValue = "7", description = "The turns of each side of a pair, a second each.")
     private int rounds;
@@ -122,6 +127,15 @@ final class Comparison implements Callable<Integer>
         {
             throw new IllegalArgumentException("--aeron takes 64k, 8k, 1408 and " + PACKED + ", each at most once");
         }
+        if (perSecond < 0)
+        {
+            throw new IllegalArgumentException("--rate must be 0 or more");
+        }
+        if (isBook() && (systems.size() > 1 || kinds.contains(PACKED)))
+        {
+            throw new IllegalArgumentException(
+                BookSystem.TITLE + " must be the only one of --systems, and needs --aeron with 64k, 8k or 1408");
+        }
         if (basePort < 1 || basePort > MAX_BASE_PORT)
         {
             throw new IllegalArgumentException("--port must be from 1 to " + MAX_BASE_PORT);
@@ -136,12 +150,17 @@ final class Comparison implements Callable<Integer>
         }
     }
 
-    private static void printSettings(final AeronTuning tuning, final List<String> common, final List<String> tuned)
+    private boolean isBook()
     {
-        System.out.printf("Three members echo commands of %d bytes, on %d CPUs with JDK %s.%n" +
+        return systems.contains(BookSystem.TITLE);
+    }
+
+    private void printSettings(final AeronTuning tuning, final List<String> common, final List<String> tuned)
+    {
+        System.out.printf("Three members %s, on %d CPUs with JDK %s.%n" +
             "Ukehi's client has useDriverInvoker(true) and fragmentLimit(256). Its members have their defaults, " +
             "with the durability BATCH,%napart from these flags of all JVMs:%n",
-            LENGTH, tuning.cpus(), Runtime.version());
+            isBook() ? "run an order book" : "echo commands of " + LENGTH + " bytes", tuning.cpus(), Runtime.version());
         common.forEach(flag -> System.out.println("  " + flag));
         System.out.println("Aeron Cluster " + AeronVersion.VERSION + " has sync level 1. The first one also has " +
             "these flags, and the others differ only in their MTUs:");
@@ -169,7 +188,8 @@ final class Comparison implements Callable<Integer>
         final StopSignal stop)
     {
         final List<String> flags = Stream.concat(common.stream(), tuned.stream()).toList();
-        final String system = PACKED.equals(kind) ? PackedEcho.TITLE : Systems.REFERENCE;
+        final String system =
+            PACKED.equals(kind) ? PackedEcho.TITLE : isBook() ? BookService.TITLE : Systems.REFERENCE;
         final String prefix = "-D" + AeronTuning.MTU + "=";
         final String mtu = flags.stream().filter(flag -> flag.startsWith(prefix)).findFirst().orElseThrow();
         return side(system + " with MTU " + mtu.substring(prefix.length()),
@@ -178,6 +198,6 @@ final class Comparison implements Callable<Integer>
 
     private Side side(final String title, final Side.Launcher launcher)
     {
-        return new Side(title, launcher, outstanding, TimeUnit.SECONDS.toMillis(warmUpS), System.out);
+        return new Side(title, launcher, outstanding, perSecond, TimeUnit.SECONDS.toMillis(warmUpS), System.out);
     }
 }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CancellationException;
+import java.util.function.ToDoubleFunction;
 import org.agrona.CloseHelper;
 
 /**
@@ -19,6 +20,8 @@ final class Pairings implements AutoCloseable
 
     /** With fewer rounds, not even the lowest and the highest ratio enclose the median with 95 % confidence. */
     private static final int ROUNDS_FOR_INTERVAL = 6;
+    /** They outlast the orders that a book has got at its highest rate, whose expiries would delay the commands. */
+    private static final int SETTLING_ROUNDS = 2;
 
     private final List<Side> references;
     private final int rounds;
@@ -70,25 +73,51 @@ final class Pairings implements AutoCloseable
         // The reference has rested for long, so its first turn does not count.
         sides.getLast().takeTurn();
         final Turns<Side.Turn> turns = Turns.take(sides.size(), rounds, (side, round) -> sides.get(side).takeTurn());
-        out.printf("%n  %-36s %9s %11s %10s %10s %8s %6s%n",
-            "medians of " + rounds, "in flight", "echoes/s", "p50 us", "p99 us", "cpu ns", "jit %");
+        printMedians(sides, turns, true);
+        final List<String> lines = new ArrayList<>(List.of(ratio(sides, turns, "ratio", Side.Turn::perSecond, "/s")));
+        if (sides.getFirst().perSecond() > 0)
+        {
+            final Turns.Measure<Side.Turn, IOException> atRate = (side, round) -> sides.get(side).takeTurnAtRate();
+            Turns.take(sides.size(), SETTLING_ROUNDS, atRate);
+            final Turns<Side.Turn> paced = Turns.take(sides.size(), rounds, atRate);
+            printMedians(sides, paced, false);
+            lines.add(ratio(sides, paced, "p99 ratio", Side.Turn::p99Us, " us p99"));
+        }
+        summary.addAll(lines);
+    }
+
+    private void printMedians(final List<Side> sides, final Turns<Side.Turn> turns, final boolean isClosedLoop)
+    {
+        out.printf("%n  %-36s %9s %11s %10s %10s %8s %6s%n", "medians of " + rounds,
+            isClosedLoop ? "in flight" : "due/s", "replies/s", "p50 us", "p99 us", "cpu ns", "jit %");
         for (int i = 0; i < sides.size(); i++)
         {
+            final Side side = sides.get(i);
             out.printf(Locale.ROOT, "  %-36s %,9d %,11.0f %,10.0f %,10.0f %,8.0f %6.1f%n",
-                sides.get(i).title(), sides.get(i).inFlight(), turns.median(i, Side.Turn::perSecond),
+                side.title(), isClosedLoop ? side.inFlight() : side.perSecond(), turns.median(i, Side.Turn::perSecond),
                 turns.median(i, Side.Turn::p50Us), turns.median(i, Side.Turn::p99Us),
                 turns.median(i, Side.Turn::cpuNs), 100 * turns.median(i, Side.Turn::compilerShare));
         }
-        final Turns.Ratio ratio = turns.ratio(0, 1, Side.Turn::perSecond);
-        final String text = String.format(Locale.ROOT, "%.2f (%s: %.2f to %.2f)", ratio.median(),
-            rounds < ROUNDS_FOR_INTERVAL ? "all rounds" : "95 % interval", ratio.low(), ratio.high());
-        out.println("  ratio of " + sides.getFirst().title() + " to " + sides.getLast().title() + ": " + text);
-        summary.add(String.format(Locale.ROOT, "  %-14s %,11.0f/s   %-36s %,11.0f/s   %s",
-            sides.getFirst().title(), turns.median(0, Side.Turn::perSecond),
-            sides.getLast().title(), turns.median(1, Side.Turn::perSecond), text));
     }
 
-    /** A line for each pair so far, with both rates and their ratio. */
+    /** Prints the ratio of a figure, and returns its line in the summary. */
+    private String ratio(
+        final List<Side> sides,
+        final Turns<Side.Turn> turns,
+        final String name,
+        final ToDoubleFunction<Side.Turn> figure,
+        final String unit)
+    {
+        final Turns.Ratio ratio = turns.ratio(0, 1, figure);
+        final String text = String.format(Locale.ROOT, "%.2f (%s: %.2f to %.2f)", ratio.median(),
+            rounds < ROUNDS_FOR_INTERVAL ? "all rounds" : "95 % interval", ratio.low(), ratio.high());
+        out.println("  " + name + " of " + sides.getFirst().title() + " to " + sides.getLast().title() + ": " + text);
+        return String.format(Locale.ROOT, "  %-14s %,11.0f%-7s  %-36s %,11.0f%-7s  %s",
+            sides.getFirst().title(), turns.median(0, figure), unit,
+            sides.getLast().title(), turns.median(1, figure), unit, text);
+    }
+
+    /** A line for each pair so far with both rates and their ratio, and one with the p99 if there is a fixed rate. */
     List<String> summary()
     {
         return summary;

@@ -6,10 +6,11 @@ import java.io.PrintStream;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
- * One system in a {@link Comparison}: it warms up, finds its best number in flight, and then takes turns with that.
- * It closes its cluster when that fails, and can then start a new one.
+ * One system in a {@link Comparison}: it warms up, finds its best number in flight, and then takes turns with that,
+ * or at a fixed rate. It closes its cluster when that fails, and can then start a new one.
  */
 final class Side implements AutoCloseable
 {
@@ -18,7 +19,7 @@ final class Side implements AutoCloseable
     interface Load extends AutoCloseable
     {
         /** The load runs unmeasured for the lead-in. Throws an {@link IllegalStateException} if the cluster fails. */
-        Turn run(int inFlight, long leadInMs, long measuredMs) throws IOException;
+        Turn run(Pace pace, long leadInMs, long measuredMs) throws IOException;
 
         @Override
         default void close()
@@ -31,6 +32,11 @@ final class Side implements AutoCloseable
     interface Launcher
     {
         Load launch() throws IOException;
+    }
+
+    /** Either the commands in flight of a closed loop, or the commands a second of an open one. The other is 0. */
+    record Pace(int inFlight, int perSecond)
+    {
     }
 
     /** @param isSteady whether the leader stayed the same, and answered every command. */
@@ -53,23 +59,29 @@ final class Side implements AutoCloseable
     private final String title;
     private final Launcher launcher;
     private final List<Integer> candidates;
+    private final int perSecond;
     private final long longestWarmUpMs;
     private final PrintStream out;
     /** Null while no cluster runs. */
     private Load load;
     private int inFlight;
 
-    /** @param candidates the numbers in flight among which it chooses. */
+    /**
+     * @param candidates the numbers in flight among which it chooses.
+     * @param perSecond  the fixed rate; 0 if it takes no turns at one.
+     */
     Side(
         final String title,
         final Launcher launcher,
         final List<Integer> candidates,
+        final int perSecond,
         final long longestWarmUpMs,
         final PrintStream out)
     {
         this.title = title;
         this.launcher = launcher;
         this.candidates = candidates;
+        this.perSecond = perSecond;
         this.longestWarmUpMs = longestWarmUpMs;
         this.out = out;
     }
@@ -86,19 +98,22 @@ final class Side implements AutoCloseable
         }
     }
 
-    /** It has the turns and the numbers in flight of the measurement, so that the compilers see all of its paths. */
+    /** It has the turns and the paces of the measurement, so that the compilers see all of its paths. */
     private void warmUp() throws IOException
     {
         final long startNs = System.nanoTime();
         final long longestTurnMs = Math.clamp(longestWarmUpMs, SWEEP_TURN_MS, WARM_UP_TURN_MS);
+        final List<Pace> paces = Stream.concat(
+            candidates.stream().map(count -> new Pace(count, 0)),
+            perSecond > 0 ? Stream.of(new Pace(0, perSecond)) : Stream.empty()).toList();
         int count = 0;
         Turn turn;
         do
         {
-            turn = run(candidates.get(count++ % candidates.size()), longestTurnMs);
+            turn = run(paces.get(count++ % paces.size()), longestTurnMs);
         }
         while (count * (LEAD_IN_MS + longestTurnMs) < longestWarmUpMs &&
-            !(count >= candidates.size() && turn.isSteady() && turn.compilerShare() < QUIET_SHARE));
+            !(count >= paces.size() && turn.isSteady() && turn.compilerShare() < QUIET_SHARE));
         out.printf(Locale.ROOT, "  start and warm-up: %d s, with %.1f %% jit at the end%n",
             TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNs), 100 * turn.compilerShare());
     }
@@ -109,8 +124,8 @@ final class Side implements AutoCloseable
      */
     private int sweep() throws IOException
     {
-        final Turns<Turn> sweep =
-            Turns.take(candidates.size(), SWEEP_ROUNDS, (i, round) -> run(candidates.get(i), SWEEP_TURN_MS));
+        final Turns<Turn> sweep = Turns.take(
+            candidates.size(), SWEEP_ROUNDS, (i, round) -> run(new Pace(candidates.get(i), 0), SWEEP_TURN_MS));
         int chosen = candidates.getFirst();
         double best = 0;
         for (int i = 0; i < candidates.size(); i++)
@@ -125,12 +140,22 @@ final class Side implements AutoCloseable
         return chosen;
     }
 
-    /** The pause may cause an election, which must not count against the system. Such a turn is repeated. */
     Turn takeTurn() throws IOException
+    {
+        return takeTurn(new Pace(inFlight, 0));
+    }
+
+    Turn takeTurnAtRate() throws IOException
+    {
+        return takeTurn(new Pace(0, perSecond));
+    }
+
+    /** The pause may cause an election, which must not count against the system. Such a turn is repeated. */
+    private Turn takeTurn(final Pace pace) throws IOException
     {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++)
         {
-            final Turn turn = run(inFlight, TURN_MS);
+            final Turn turn = run(pace, TURN_MS);
             if (turn.isSteady())
             {
                 return turn;
@@ -139,14 +164,14 @@ final class Side implements AutoCloseable
         }
         close();
         throw new IllegalStateException(title + " had no steady turn in " + ATTEMPTS + " attempts: stop other " +
-            "programs on this machine, or lower --outstanding");
+            "programs on this machine, or lower " + (pace.inFlight() > 0 ? "--outstanding" : "--rate"));
     }
 
-    private Turn run(final int count, final long measuredMs) throws IOException
+    private Turn run(final Pace pace, final long measuredMs) throws IOException
     {
         try
         {
-            return load.run(count, LEAD_IN_MS, measuredMs);
+            return load.run(pace, LEAD_IN_MS, measuredMs);
         }
         catch (final IllegalStateException ex)
         {
@@ -163,6 +188,11 @@ final class Side implements AutoCloseable
     String title()
     {
         return title;
+    }
+
+    int perSecond()
+    {
+        return perSecond;
     }
 
     int inFlight()

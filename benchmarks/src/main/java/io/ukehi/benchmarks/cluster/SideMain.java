@@ -12,6 +12,7 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import org.agrona.concurrent.IdleStrategy;
 
 /**
  * The client's process of {@link SideProcesses}. It starts the members, and ends with its standard input. Each line
@@ -58,13 +59,18 @@ final class SideMain
 
     private static LoadResult load(final EchoCluster cluster, final ClusterSettings settings, final String[] words)
     {
-        final long leadInNs = MILLISECONDS.toNanos(Long.parseLong(words[1]));
+        final int perSecond = Integer.parseInt(words[1]);
+        final long leadInNs = MILLISECONDS.toNanos(Long.parseLong(words[2]));
+        final long measuredNs = MILLISECONDS.toNanos(Long.parseLong(words[3]));
+        // At a rate the next command is due before a thread could wake up.
+        final IdleStrategy idle = perSecond > 0 ? settings.newIdleStrategy() : cluster.idleStrategy();
         try (MachineWatch machine =
             new MachineWatch(WarmUp.fixed(leadInNs), cluster.processes(), settings.directories()))
         {
-            return new LoadGenerator(cluster, Comparison.LENGTH, cluster.idleStrategy(), LoadObserver.NONE)
-                .watchedBy(machine)
-                .closedLoop(Integer.parseInt(words[0]), leadInNs, MILLISECONDS.toNanos(Long.parseLong(words[2])));
+            final LoadGenerator load =
+                new LoadGenerator(cluster, Comparison.LENGTH, idle, LoadObserver.NONE).watchedBy(machine);
+            return perSecond > 0 ? load.openLoop(perSecond, leadInNs, measuredNs) :
+                load.closedLoop(Integer.parseInt(words[0]), leadInNs, measuredNs);
         }
     }
 }

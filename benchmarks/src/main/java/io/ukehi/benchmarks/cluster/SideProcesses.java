@@ -47,7 +47,7 @@ final class SideProcesses implements Side.Load
     }
 
     @Override
-    public Side.Turn run(final int inFlight, final long leadInMs, final long measuredMs) throws IOException
+    public Side.Turn run(final Side.Pace pace, final long leadInMs, final long measuredMs) throws IOException
     {
         if (processes.isEmpty())
         {
@@ -57,7 +57,7 @@ final class SideProcesses implements Side.Load
         signal("-CONT");
         // A PrintStream does not throw if the client has ended, and the missing answer then tells so.
         new PrintStream(client.getOutputStream(), true, StandardCharsets.US_ASCII)
-            .println(inFlight + " " + leadInMs + " " + measuredMs);
+            .println(pace.inFlight() + " " + pace.perSecond() + " " + leadInMs + " " + measuredMs);
         final String[] words = readAnswer().split(" ");
         signal("-STOP");
         return new Side.Turn(parseDouble(words[0]), parseDouble(words[1]), parseDouble(words[2]),

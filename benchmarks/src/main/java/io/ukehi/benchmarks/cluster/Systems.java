@@ -1,6 +1,7 @@
 package io.ukehi.benchmarks.cluster;
 
 import io.aeron.driver.ThreadingMode;
+import io.ukehi.benchmarks.cluster.AeronClusterSystem.Application;
 import io.ukehi.raft.ReadConsistency.Level;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -61,7 +62,9 @@ final class Systems implements Iterable<String>
         {
             case EmbeddedSystem.TITLE -> new EmbeddedSystem();
             case FloorSystem.TITLE -> new FloorSystem();
-            case PackedEcho.TITLE -> new AeronClusterSystem(List.of(), ThreadingMode.SHARED, true);
+            case BookSystem.TITLE -> new BookSystem();
+            case PackedEcho.TITLE -> new AeronClusterSystem(List.of(), ThreadingMode.SHARED, Application.PACKED_ECHO);
+            case BookService.TITLE -> new AeronClusterSystem(List.of(), ThreadingMode.SHARED, Application.BOOK);
             default -> named(name);
         };
     }

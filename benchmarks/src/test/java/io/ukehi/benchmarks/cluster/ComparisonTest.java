@@ -34,9 +34,10 @@ class ComparisonTest
     void shouldRefuseWrongOptionsBeforeItStartsAnything()
     {
         for (final String option : List.of("--rounds=0", "--outstanding=0", "--outstanding=65537", "--warmup=31m",
-            "--systems=none", "--systems=ukehi-one-thread", "--aeron=4k", "--aeron=8k,8k", "--port=65400"))
+            "--systems=none", "--systems=ukehi-one-thread", "--aeron=4k", "--aeron=8k,8k", "--port=65400",
+            "--rate=-1", "--systems=ukehi-book", "--systems=ukehi,ukehi-book --aeron=8k"))
         {
-            final Comparison comparison = CommandLine.populateCommand(new Comparison(), option);
+            final Comparison comparison = CommandLine.populateCommand(new Comparison(), option.split(" "));
             assertThrows(IllegalArgumentException.class, comparison::call, option);
         }
     }
@@ -100,6 +101,32 @@ class ComparisonTest
         assertEquals(23, paused.size(), "six clients and their members, of which one is embedded");
         assertEquals(List.of(), paused.stream().filter(ProcessHandle::isAlive).toList());
         assertFalse(Files.exists(directory.resolve("logs")));
+    }
+
+    @Test
+    @Tag("long")
+    @EnabledOnOs(OS.LINUX)
+    @Timeout(value = 3, unit = TimeUnit.MINUTES)
+    void shouldCompareTheThroughputAndTheLatencyOfTheBook() throws Exception
+    {
+        final Path output = directory.resolve("output");
+        final Process bench = Jvm.brief(Jvm.FAST_SOCKETS, OVERRIDE).program(ClusterBenchmark.class, "compare",
+            "--systems=ukehi-book", "--aeron=1408", "--outstanding=64", "--rate=1000", "--rounds=1", "--warmup=0",
+            "--port", PORT, "--directory", directory.resolve("logs"))
+            .redirectErrorStream(true).redirectOutput(output.toFile()).start();
+        try
+        {
+            assertEquals(0, bench.waitFor(), Files.readString(output));
+        }
+        finally
+        {
+            bench.destroy();
+            bench.onExit().join();
+        }
+
+        final String text = Files.readString(output);
+        assertTrue(text.contains("  ratio of ukehi-book to aeron-cluster-book with MTU 1408: "), text);
+        assertTrue(text.contains("  p99 ratio of ukehi-book to aeron-cluster-book with MTU 1408: "), text);
     }
 
     private Path archive(final int memberId, final String... names) throws IOException

@@ -19,6 +19,7 @@ class PairingsTest
 {
     private final PrintStream out = new PrintStream(OutputStream.nullOutputStream());
     private final List<String> launched = new ArrayList<>();
+    private int perSecond;
 
     @Test
     void shouldKeepTheReferencesForAllSystems() throws IOException
@@ -42,6 +43,17 @@ class PairingsTest
 
         assertEquals(List.of("a", "b", "system", "b", "system"), launched);
         assertRatios(pairings, "2.00", "4.00");
+    }
+
+    @Test
+    void shouldReportAPairOnceWhenAReferenceFailsAtTheFixedRate() throws IOException
+    {
+        perSecond = 10;
+        final Pairings pairings = pairings(side("a", load -> load < 9 ? 900 : 9 == load ? fail() : 50));
+        pairings.compare(side("system", load -> 200));
+
+        assertEquals(List.of("a", "system", "a", "system"), launched);
+        assertRatios(pairings, "4.00", "0.25");
     }
 
     @Test
@@ -94,15 +106,23 @@ class PairingsTest
         return new Pairings(List.of(references), 3, out);
     }
 
-    /** @param rate of each load, which count from 1 through all clusters of the side. */
+    /**
+     * At a fixed rate, the side's p99 is the inverse of its highest rate.
+     *
+     * @param rate the highest of each load, which count from 1 through all clusters of the side.
+     */
     private Side side(final String title, final IntToDoubleFunction rate)
     {
         final int[] loadCount = {0};
         return new Side(title, () ->
         {
             launched.add(title);
-            return (inFlight, leadInMs, measuredMs) ->
-                new Side.Turn(rate.applyAsDouble(++loadCount[0]), 0, 0, 0, 0, true);
-        }, List.of(1), 0, out);
+            return (pace, leadInMs, measuredMs) ->
+            {
+                final double highest = rate.applyAsDouble(++loadCount[0]);
+                return pace.inFlight() > 0 ? new Side.Turn(highest, 0, 1, 0, 0, true) :
+                    new Side.Turn(pace.perSecond(), 0, 1e6 / highest, 0, 0, true);
+            };
+        }, List.of(1), perSecond, 0, out);
     }
 }

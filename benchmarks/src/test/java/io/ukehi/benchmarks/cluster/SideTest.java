@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -61,6 +62,19 @@ class SideTest
     }
 
     @Test
+    void shouldWarmUpAtTheFixedRateToo() throws IOException
+    {
+        final List<Side.Pace> paces = new ArrayList<>();
+        new Side("some", () -> (pace, leadInMs, measuredMs) ->
+        {
+            paces.add(pace);
+            return turn(1);
+        }, List.of(7), 500, 60_000, new PrintStream(output)).start();
+
+        assertEquals(List.of(new Side.Pace(7, 0), new Side.Pace(0, 500)), paces);
+    }
+
+    @Test
     void shouldRepeatAndReportATurnWhenItWasNotSteady() throws IOException
     {
         final Side side = start(List.of(7), 0, inFlight -> new Side.Turn(loadCount, 0, 0, 0, 0, loadCount > 3));
@@ -86,11 +100,11 @@ class SideTest
     private Side start(final List<Integer> candidates, final long warmUpMs, final IntFunction<Side.Turn> turns)
         throws IOException
     {
-        final Side side = new Side("some", () -> (inFlight, leadInMs, measuredMs) ->
+        final Side side = new Side("some", () -> (pace, leadInMs, measuredMs) ->
         {
             loadCount++;
-            return turns.apply(inFlight);
-        }, candidates, warmUpMs, new PrintStream(output));
+            return turns.apply(pace.inFlight());
+        }, candidates, 0, warmUpMs, new PrintStream(output));
         side.start();
         return side;
     }
