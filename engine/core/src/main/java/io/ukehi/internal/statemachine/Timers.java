@@ -12,6 +12,9 @@ import org.agrona.DirectBuffer;
  * fire by deadline, then by id. That order, the digest and the bytes in a snapshot depend on the timers alone, so a
  * replica that has loaded a snapshot does the same as the others.
  * <p>
+ * A timer is either among the {@link RecentTimers}, or in two ordered sets. The one that fires next is always in the
+ * sets, and so are all timers of a snapshot.
+ * <p>
  * Belongs to the duty-cycle thread. Allocates nothing, unless there are more timers than ever before.
  */
 public final class Timers
@@ -31,11 +34,13 @@ public final class Timers
     private final PairSet byDeadline = new PairSet();
     private final PairSet byId = new PairSet();
     private final FrozenTimers frozen = new FrozenTimers(byId);
+    private final RecentTimers recent = new RecentTimers(this::addOrdered);
     private int limit = Services.MAX_TIMERS;
     private long earliestNs = NEVER;
+    /** Of the timers in the sets. */
     private long digest;
-    /** While a snapshot is loaded: the highest id so far. */
-    private long loadedId;
+    /** No id in the sets is higher. Ids often rise, and a new one then needs no search. */
+    private long highestId = Long.MIN_VALUE;
 
     Timers()
     {
@@ -56,13 +61,13 @@ public final class Timers
     /** Number of pending timers. */
     public long count()
     {
-        return byId.size();
+        return byId.size() + recent.count();
     }
 
     /** Bytes of the pending timers in a snapshot. */
     public long encodedLength()
     {
-        return byId.size() * ENCODED_LENGTH;
+        return count() * ENCODED_LENGTH;
     }
 
     /** The earliest deadline, in nanoseconds of cluster time; {@link #NEVER} if there is none. */
@@ -74,7 +79,14 @@ public final class Timers
     /** The deadline of a timer; {@link #NEVER} if it is not pending. */
     public long deadlineNs(final long timerId)
     {
-        return byId.seek(timerId, Long.MIN_VALUE) && timerId == byId.first() ? byId.second() : NEVER;
+        final long recentNs = recent.deadlineNs(timerId);
+        return RecentTimers.NONE != recentNs ? recentNs : seek(timerId) ? byId.second() : NEVER;
+    }
+
+    /** Whether a timer is in the sets. {@link #byId} then stands on it. */
+    private boolean seek(final long timerId)
+    {
+        return timerId <= highestId && byId.seek(timerId, Long.MIN_VALUE) && timerId == byId.first();
     }
 
     /** Looks at timers without changing any. */
@@ -87,6 +99,7 @@ public final class Timers
     /** Shows at most {@code count} timers that are due at a time, in the order in which they fire. */
     public void visitDue(final long clusterTimeNs, final int count, final Visitor visitor)
     {
+        recent.moveOnIfDue(clusterTimeNs);
         boolean isFound = byDeadline.seek(Long.MIN_VALUE, Long.MIN_VALUE);
         for (int i = 0; i < count && isFound && byDeadline.first() <= clusterTimeNs; i++)
         {
@@ -108,13 +121,25 @@ public final class Timers
 
     public boolean schedule(final long timerId, final long deadlineNs, final int maxCount)
     {
-        if (!cancel(timerId) && byId.size() >= maxCount)
+        if (!cancel(timerId) && count() >= maxCount)
         {
             return false;
         }
+        if (deadlineNs > earliestNs)
+        {
+            recent.add(timerId, deadlineNs);
+        }
+        else
+        {
+            addOrdered(timerId, deadlineNs);
+        }
+        return true;
+    }
+
+    private void addOrdered(final long timerId, final long deadlineNs)
+    {
         add(timerId, deadlineNs);
         frozen.onAdded(timerId, deadlineNs);
-        return true;
     }
 
     private void add(final long timerId, final long deadlineNs)
@@ -123,12 +148,17 @@ public final class Timers
         byDeadline.add(deadlineNs, timerId);
         digest += hash(timerId, deadlineNs);
         earliestNs = Math.min(earliestNs, deadlineNs);
+        highestId = Math.max(highestId, timerId);
     }
 
     /** See {@link Services#cancel}. */
     boolean cancel(final long timerId)
     {
-        final boolean isPending = byId.seek(timerId, Long.MIN_VALUE) && timerId == byId.first();
+        if (recent.remove(timerId))
+        {
+            return true;
+        }
+        final boolean isPending = seek(timerId);
         if (isPending)
         {
             remove(timerId, byId.second());
@@ -151,20 +181,21 @@ public final class Timers
         byId.remove(timerId, deadlineNs);
         byDeadline.remove(deadlineNs, timerId);
         digest -= hash(timerId, deadlineNs);
+        frozen.onRemoved(timerId, deadlineNs);
         if (deadlineNs == earliestNs)
         {
             earliestNs = byDeadline.seek(Long.MIN_VALUE, Long.MIN_VALUE) ? byDeadline.first() : NEVER;
+            recent.moveOnIfDue(earliestNs);
         }
-        frozen.onRemoved(timerId, deadlineNs);
     }
 
     /** The sum of a hash over all timers: equal for equal timers, 0 if there are none. */
     long digest()
     {
-        return digest;
+        return digest + recent.digest();
     }
 
-    private static long hash(final long timerId, final long deadlineNs)
+    static long hash(final long timerId, final long deadlineNs)
     {
         return SessionState.mix(SessionState.mix(0x74696D6572L, timerId), deadlineNs);
     }
@@ -176,6 +207,7 @@ public final class Timers
         {
             return null;
         }
+        recent.moveOnIfDue(NEVER);
         frozen.begin();
         return frozen;
     }
@@ -184,10 +216,12 @@ public final class Timers
     void clear()
     {
         frozen.close();
+        recent.moveOnIfDue(NEVER);
         byId.clear();
         byDeadline.clear();
         digest = 0;
         earliestNs = NEVER;
+        highestId = Long.MIN_VALUE;
     }
 
     /**
@@ -204,12 +238,11 @@ public final class Timers
         for (int at = 0; at < length; at += ENCODED_LENGTH)
         {
             final long timerId = buffer.getLong(offset + at, LITTLE_ENDIAN);
-            if (0 != byId.size() && timerId <= loadedId || byId.size() >= Services.MAX_TIMERS)
+            if (0 != byId.size() && timerId <= highestId || byId.size() >= Services.MAX_TIMERS)
             {
-                throw new IllegalArgumentException("no timers of a snapshot: id " + timerId + " after " + loadedId +
+                throw new IllegalArgumentException("no timers of a snapshot: id " + timerId + " after " + highestId +
                     ", with " + byId.size() + " before it");
             }
-            loadedId = timerId;
             add(timerId, buffer.getLong(offset + at + Long.BYTES, LITTLE_ENDIAN));
         }
     }

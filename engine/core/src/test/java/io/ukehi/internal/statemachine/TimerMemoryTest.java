@@ -98,9 +98,10 @@ class TimerMemoryTest
         assertFalse(isFound);
     }
 
-    /** Leaves as few timers in each leaf as it may hold. */
+    /** Leaves as few timers in each leaf as it may hold. A timer is in no leaf while it is a recent one. */
     private void scheduleThinly(final long firstId)
     {
+        final int lag = (RecentTimers.CAPACITY / LEAF + 2) * LEAF;
         for (long base = firstId; timers.count() < COUNT; base += LEAF)
         {
             for (int i = 0; i < LEAF; i++)
@@ -109,7 +110,7 @@ class TimerMemoryTest
             }
             for (int i = LEAST_OF_LEAF; i < LEAF; i++)
             {
-                timers.cancel(base - LEAF + i);
+                timers.cancel(base - lag + i);
             }
         }
     }

@@ -72,6 +72,7 @@ class TimersTest
             forget(first);
         }
         assertEquals(model.size(), timers.count());
+        assertEquals(model.getOrDefault(id, Timers.NEVER), timers.deadlineNs(id));
         assertEquals(order.isEmpty() ? Timers.NEVER : order.getFirst().deadlineNs, timers.earliestNs());
     }
 
@@ -138,6 +139,34 @@ class TimersTest
         }
         records.records.clear();
         return written;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {16, 256, 8192})
+    void shouldShowAllDueTimersInTheirOrder(final int range)
+    {
+        final Random random = new Random(range);
+        for (int round = 0; round < 50; round++)
+        {
+            for (int i = 0; i < range / 4; i++)
+            {
+                change(random, range);
+            }
+            final long timeNs = random.nextInt(range / 2);
+            final List<Timer> due = new ArrayList<>();
+            timers.visitDue(timeNs, Integer.MAX_VALUE, (id, deadlineNs) -> due.add(new Timer(deadlineNs, id)));
+            assertEquals(List.copyOf(order.headSet(new Timer(timeNs, Long.MAX_VALUE), true)), due);
+        }
+    }
+
+    @Test
+    void shouldKeepNoTimerWhenASnapshotReplacesThem()
+    {
+        timers.schedule(1, 10);
+        timers.schedule(2, 20);
+        timers.clear();
+        assertEquals(List.of(0L, 0L, Timers.NEVER), List.of(timers.count(), timers.digest(), timers.earliestNs()));
+        assertFalse(timers.cancel(2));
     }
 
     /** A walk over many new timers must not hold up a cycle. */
