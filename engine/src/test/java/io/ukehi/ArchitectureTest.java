@@ -288,7 +288,8 @@ class ArchitectureTest
     {
         noClasses().that().resideInAPackage(packageOf("internal.aeron"))
             .and().resideOutsideOfPackage(packageOf("internal.aeron.version"))
-            // It reflects on the JDK's sockets.
+            // These reflect on the JDK's sockets.
+            .and().haveSimpleNameNotEndingWith("SourceAddresses")
             .and().haveSimpleNameNotEndingWith("UdpOffload")
             .should().dependOnClassesThat().areAssignableTo(AccessibleObject.class)
             .check(ENGINE);
@@ -539,11 +540,15 @@ class ArchitectureTest
             .check(ENGINE);
     }
 
-    /** Two of the others only allocate memory or set a flag. The last two check each range before they read it. */
+    /**
+     * Two of the others only allocate memory or set a flag, and two check each range before they read it. The last
+     * reaches three fields of a socket, whose types it checks.
+     */
     @Test
     void shouldLeaveUncheckedAccessesToMemory()
     {
-        noClasses().that().haveNameNotMatching(".*\\.(Memory|NativeBlocks|FileChannels|EntryFrame|Block)(\\$.*)?")
+        noClasses().that()
+            .haveNameNotMatching(".*\\.(Memory|NativeBlocks|FileChannels|EntryFrame|Block|SourceAddresses)(\\$.*)?")
             .should().dependOnClassesThat(belongToAnyOf(org.agrona.UnsafeApi.class))
             .check(ENGINE);
     }

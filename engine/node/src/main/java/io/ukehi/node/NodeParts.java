@@ -56,9 +56,8 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
     private static final long MAX_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /**
-     * Time between the driver's cycles while the log opens. They must be few, because the driver has no sockets yet.
-     * The JVM would compile Aeron's loops over the sockets for that case, and they would allocate an iterator in each
-     * cycle from then on.
+     * Time between the driver's cycles while the log opens. They are few, because the driver has no sockets yet, and
+     * the JVM would compile it for that case.
      */
     private static final long OPENING_POLL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 

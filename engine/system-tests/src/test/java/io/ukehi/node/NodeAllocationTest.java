@@ -90,7 +90,7 @@ class NodeAllocationTest
     {
         try (TestCluster cluster = new TestCluster(directory, size))
         {
-            // The JDK allocates the sender's address of a datagram: on the driver's thread, which does not count here.
+            // This JVM has many open files, so its selectors allocate. OutageAllocationTest covers the media driver.
             cluster.settings(context -> context
                 .durability(durability)
                 .driverMode(DriverMode.EMBEDDED)

@@ -19,8 +19,10 @@ public final class Platform
 
     public static final boolean IS_LINUX = "Linux".equals(NAME);
 
+    public static final boolean IS_WINDOWS = NAME.startsWith("Windows");
+
     /** Windows does not let Java open a directory. */
-    public static final boolean CAN_FSYNC_DIRECTORIES = !NAME.startsWith("Windows");
+    public static final boolean CAN_FSYNC_DIRECTORIES = !IS_WINDOWS;
 
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
     private static final Path NAMESPACE = Path.of("/var/run/secrets/kubernetes.io/serviceaccount/namespace");

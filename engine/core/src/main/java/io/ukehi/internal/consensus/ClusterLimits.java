@@ -200,7 +200,10 @@ final class ClusterLimits
         final KeyTerms inForce = current.keys();
         final boolean mustWait = !inForce.areSet() && Arrays.stream(current.members())
             .anyMatch(id -> id != config.nodeId && !peers.isAsIntroduced(peers.of(id), nowNs));
-        final KeyTerms next = new KeyTerms(raised(current, SharedLimit.KEYS), retentionNs(current));
+        final long limit = raised(current, SharedLimit.KEYS);
+        final long retentionNs = retentionNs(current);
+        final boolean isSame = limit == inForce.limit() && retentionNs == inForce.retentionNs();
+        final KeyTerms next = isSame ? inForce : new KeyTerms(limit, retentionNs);
         return mustWait || !next.areSet() ? inForce : next;
     }
 

@@ -14,6 +14,7 @@ final class Peers
     private final Membership membership;
     private final long silenceNs;
     private final Int2ObjectHashMap<Peer> peers = new Int2ObjectHashMap<>();
+    private long[] differences = {};
     ClusterMemory memory = ClusterMemory.NONE;
 
     Peers(final Membership membership, final long introductionIntervalNs)
@@ -60,7 +61,8 @@ final class Peers
     /** Difference between the median of all known clocks, this node's included, and this node's clock. */
     long middleDifferenceNs()
     {
-        final long[] differences = new long[1 + peers.size()];
+        differences = differences.length > peers.size() ? differences : new long[1 + peers.size()];
+        differences[0] = 0;
         int count = 1;
         for (final Peer peer : peers.values())
         {

@@ -449,14 +449,15 @@ public final class Configuration
     /** The same members, with another limit; only of a cluster that has an identity. */
     public Configuration withStateLimit(final long newStateLimit)
     {
-        return withCluster(
+        return newStateLimit == stateLimit() ? this : withCluster(
             new Cluster(identity(), newStateLimit, cluster.versions, timerLimit(), replyLimit(), keys()));
     }
 
     /** The same members, with another state machine version. */
     public Configuration withRulesVersion(final int newRulesVersion)
     {
-        return withVersions(new Versions(protocol(), newRulesVersion, isRulesHeld()));
+        return newRulesVersion == rulesVersion() ? this :
+            withVersions(new Versions(protocol(), newRulesVersion, isRulesHeld()));
     }
 
     /** The same members, with or without the operator's hold; only if they name a protocol. */
@@ -468,7 +469,8 @@ public final class Configuration
     /** The same members, with a protocol that is {@linkplain LogRules#isKnown known}. */
     public Configuration withProtocol(final int newProtocol)
     {
-        return withVersions(new Versions(newProtocol, rulesVersion(), isRulesHeld()));
+        return newProtocol == protocol() ? this :
+            withVersions(new Versions(newProtocol, rulesVersion(), isRulesHeld()));
     }
 
     private Configuration withVersions(final Versions versions)
@@ -479,14 +481,14 @@ public final class Configuration
     /** The same members, with other limits of timers and kept replies. */
     public Configuration withHeapLimits(final int newTimerLimit, final long newReplyLimit)
     {
-        return withCluster(
+        return newTimerLimit == timerLimit() && newReplyLimit == replyLimit() ? this : withCluster(
             new Cluster(identity(), stateLimit(), cluster.versions, newTimerLimit, newReplyLimit, keys()));
     }
 
     /** The same members, with other terms for request keys. */
     public Configuration withKeys(final KeyTerms newKeys)
     {
-        return withCluster(
+        return newKeys == keys() ? this : withCluster(
             new Cluster(identity(), stateLimit(), cluster.versions, timerLimit(), replyLimit(), newKeys));
     }
 

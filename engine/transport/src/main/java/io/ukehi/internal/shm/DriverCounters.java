@@ -70,6 +70,17 @@ public final class DriverCounters
 
     private static int find(final CountersReader counters, final int typeId, final Predicate<DirectBuffer> isKey)
     {
+        return find(counters, typeId, new UnsafeBuffer(0, 0), isKey);
+    }
+
+    /**
+     * The first counter of a type with a matching key, or {@link #NONE}. Allocates nothing.
+     *
+     * @param key is wrapped around each key.
+     */
+    public static int find(
+        final CountersReader counters, final int typeId, final UnsafeBuffer key, final Predicate<DirectBuffer> isKey)
+    {
         for (int id = 0; id <= counters.maxCounterId(); id++)
         {
             final int state = counters.getCounterState(id);
@@ -77,11 +88,14 @@ public final class DriverCounters
             {
                 break;
             }
-            if (CountersReader.RECORD_ALLOCATED == state && typeId == counters.getCounterTypeId(id) &&
-                isKey.test(new UnsafeBuffer(counters.metaDataBuffer(),
-                CountersReader.metaDataOffset(id) + CountersReader.KEY_OFFSET, CountersReader.MAX_KEY_LENGTH)))
+            if (CountersReader.RECORD_ALLOCATED == state && typeId == counters.getCounterTypeId(id))
             {
-                return id;
+                key.wrap(counters.metaDataBuffer(),
+                    CountersReader.metaDataOffset(id) + CountersReader.KEY_OFFSET, CountersReader.MAX_KEY_LENGTH);
+                if (isKey.test(key))
+                {
+                    return id;
+                }
             }
         }
         return NONE;

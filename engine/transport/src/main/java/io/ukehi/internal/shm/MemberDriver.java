@@ -1,13 +1,11 @@
 package io.ukehi.internal.shm;
 
 import io.ukehi.internal.os.FileOwners;
-import java.io.IOException;
-import java.nio.file.DirectoryIteratorException;
-import java.nio.file.DirectoryStream;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
@@ -46,11 +44,37 @@ public final class MemberDriver
     /** This user's directories that members with an id have used, sorted by name. They may have no driver. */
     public static List<String> find(final String aeronDirectory, final int memberId)
     {
-        final Path base = Path.of(aeronDirectory).toAbsolutePath();
-        final String start = DriverDirectory.nameOf(base.getFileName().toString(), "");
-        // If shared memory is short, they are among the temporary files.
-        return Stream.of(base.getParent(), Path.of(System.getProperty("java.io.tmpdir")).toAbsolutePath()).distinct()
-            .flatMap(parent -> find(parent, start, memberId).stream()).sorted().toList();
+        return parents(aeronDirectory).stream()
+            .flatMap(parent -> findAmong(parent, childrenOf(parent), aeronDirectory, memberId).stream())
+            .sorted().toList();
+    }
+
+    /** Where members create their directories. If shared memory is short, they are among the temporary files. */
+    public static List<String> parents(final String aeronDirectory)
+    {
+        return Stream.of(Path.of(aeronDirectory).toAbsolutePath().getParent(),
+            Path.of(System.getProperty("java.io.tmpdir")).toAbsolutePath()).map(Path::toString).distinct().toList();
+    }
+
+    /** The names in a directory; none if it does not exist, or if this user may not read it. */
+    public static String[] childrenOf(final String parent)
+    {
+        return Objects.requireNonNullElse(new File(parent).list(), new String[0]);
+    }
+
+    /** As {@link #find}, for the {@link #childrenOf children} of one parent. */
+    public static List<String> findAmong(
+        final String parent, final String[] children, final String aeronDirectory, final int memberId)
+    {
+        final String start = DriverDirectory.nameOf(Path.of(aeronDirectory).getFileName().toString(), "");
+        final String id = "-" + memberId + "-";
+        return Stream.of(children)
+            .filter(name -> name.startsWith(start) && name.contains(id))
+            .filter(name -> isOf(name.substring(start.length()), memberId))
+            .sorted().map(name -> Path.of(parent, name))
+            // Anybody can create a directory with this user's name in it.
+            .filter(child -> FileOwners.isOwn(child) && Files.isDirectory(child, NOFOLLOW_LINKS))
+            .map(Path::toString).toList();
     }
 
     /** Whether two directories are those of one member, which may get a number or another place at each start. */
@@ -62,30 +86,6 @@ public final class MemberDriver
     private static String stemOf(final String directoryName)
     {
         return Path.of(directoryName).getFileName().toString().replaceFirst("\\.[0-9]+$", "");
-    }
-
-    private static List<String> find(final Path parent, final String start, final int memberId)
-    {
-        final List<String> found = new ArrayList<>();
-        try (DirectoryStream<Path> children = Files.newDirectoryStream(parent))
-        {
-            for (final Path child : children)
-            {
-                final String name = child.getFileName().toString();
-                // Anybody can create a directory with this user's name in it.
-                if (name.startsWith(start) && isOf(name.substring(start.length()), memberId) &&
-                    FileOwners.isOwn(child) && Files.isDirectory(child, NOFOLLOW_LINKS))
-                {
-                    found.add(child.toString());
-                }
-            }
-        }
-        catch (final IOException | DirectoryIteratorException ignore)
-        {
-            // The directory does not exist, or this user may not read it.
-            return List.of();
-        }
-        return found;
     }
 
     /** A cluster id may be negative, so the parts are counted from the end. */

@@ -42,6 +42,7 @@ public final class AeronClientPort implements ClientPort
 
     /** By the member's id. Members that are reached by IPC have none. */
     private final Int2ObjectHashMap<Route> routes = new Int2ObjectHashMap<>();
+    private final RouteThreads routeThreads = new RouteThreads();
     private final AeronLink link;
     private final FragmentReceiver receiver;
     private final Listener listener;
@@ -59,6 +60,8 @@ public final class AeronClientPort implements ClientPort
     private long checkedNs;
     private long routesCheckedNs;
     private boolean isLost;
+    /** Whether {@link #checkRoutes} keeps the routes up to date, because no node is heard. */
+    private boolean isCheckingRoutes;
 
     /**
      * @param borrowed as in {@link #borrow}.
@@ -136,7 +139,7 @@ public final class AeronClientPort implements ClientPort
         Route route = routes.get(member.memberId());
         if (null == route || !route.member.equals(member))
         {
-            route = new Route(member, InetAddress::getByName);
+            route = new Route(member, InetAddress::getByName, routeThreads);
             routes.put(member.memberId(), route);
         }
         return route;
@@ -219,7 +222,7 @@ public final class AeronClientPort implements ClientPort
             return CommonContext.IPC_CHANNEL;
         }
         final Route route = responseAddress.isByRoute() ? routeTo(member) : null;
-        final InetAddress local = null == route ? null : route.check();
+        final InetAddress local = null == route ? null : isCheckingRoutes ? route.recall() : route.check();
         if (null != route && null == local && !route.isKnownOnlyToDriver())
         {
             return null;
@@ -230,8 +233,7 @@ public final class AeronClientPort implements ClientPort
             link.onWork();
             return null;
         }
-        final String resolved = listening.resolvedChannel();
-        return null == resolved ? null : responseAddress.channelFor(local, resolved);
+        return listening.channelFor(local, responseAddress);
     }
 
     @Override
@@ -281,6 +283,7 @@ public final class AeronClientPort implements ClientPort
     @Override
     public void doWork(final boolean isSilent, final long nowNs)
     {
+        isCheckingRoutes &= isSilent;
         if (isSilent && (!hasChecked || nowNs - checkedNs >= DRIVER_CHECK_NS))
         {
             routesCheckedNs = hasChecked ? routesCheckedNs : nowNs;
@@ -323,15 +326,26 @@ public final class AeronClientPort implements ClientPort
     /** A member that was never reached, or is told a fixed address, also needs a socket with the present address. */
     private void checkRoutes(final long nowNs)
     {
-        if (!isLost && nowNs - routesCheckedNs >= ROUTE_CHECK_NS)
+        if (isLost)
         {
-            routesCheckedNs = nowNs;
-            for (final Route route : routes.values())
+            return;
+        }
+        final boolean isDue = nowNs - routesCheckedNs >= ROUTE_CHECK_NS;
+        for (final Route route : routes.values())
+        {
+            if (isDue && !isCheckingRoutes)
             {
-                route.refresh();
+                // The latest look-up may be hours old.
                 route.check();
             }
+            route.recall();
+            if (isDue)
+            {
+                route.refresh();
+            }
         }
+        routesCheckedNs = isDue ? nowNs : routesCheckedNs;
+        isCheckingRoutes |= isDue;
     }
 
     /** Checks the media driver. Returns whether it has just connected to a new one. */
@@ -443,6 +457,7 @@ public final class AeronClientPort implements ClientPort
             closeParts();
         }
         isLost = true;
+        routeThreads.close();
         link.close();
     }
 }

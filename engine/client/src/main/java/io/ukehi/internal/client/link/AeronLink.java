@@ -2,6 +2,7 @@ package io.ukehi.internal.client.link;
 
 import io.aeron.Aeron;
 import io.ukehi.internal.aeron.driver.ClientDriver;
+import io.ukehi.internal.aeron.driver.DirectoryStamp;
 import io.ukehi.internal.aeron.driver.DriverFiles;
 import io.ukehi.internal.aeron.driver.DriverPath;
 import io.ukehi.internal.aeron.driver.NamedDirectory;
@@ -40,6 +41,7 @@ public final class AeronLink implements AutoCloseable
     private String borrowed;
     private boolean isDriverChanged;
     private String directoryName;
+    private DirectoryStamp stamp;
     private Aeron aeron;
     /** The thread of Aeron's client; null if it has none, or belongs to the application. */
     private Thread conductor;
@@ -94,6 +96,7 @@ public final class AeronLink implements AutoCloseable
         final Aeron.Context context = null == host ? driver.launch() : new Aeron.Context().aeronDirectoryName(host);
         isDriverChanged = false;
         directoryName = context.aeronDirectoryName();
+        stamp = new DirectoryStamp(directoryName);
         pathProblem = null;
         conductor = null;
         aeron = Aeron.connect(context.errorHandler(explainingPaths(directoryName, ClientErrors.ofLink(ctx)))
@@ -190,7 +193,15 @@ public final class AeronLink implements AutoCloseable
             return false;
         }
         return null == aeron || isDriverChanged || hasAeronEnded() || null != driver && driver.hasEnded() ||
-            driverStartMs != DriverFiles.read(directoryName, DriverFiles::startMs);
+            isReplaced();
+    }
+
+    /** To read the driver's files allocates. */
+    private boolean isReplaced()
+    {
+        isDriverChanged =
+            stamp.mayHaveChanged() && driverStartMs != DriverFiles.read(directoryName, DriverFiles::startMs);
+        return isDriverChanged;
     }
 
     /**

@@ -11,6 +11,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import org.agrona.CloseHelper;
 
 /**
  * The thread that looks for the media driver of a member on this machine, opens an {@link IpcLink} to it, and notices
@@ -23,6 +24,9 @@ final class IpcWatcher implements AutoCloseable
 
     /** A search lists the temporary files, which may be many. */
     private static final int LOOKS_PER_SEARCH = 5;
+
+    /** After a change the watcher looks for the member so often, which includes two searches. */
+    private static final int LOOKS_PER_CHANGE = 2 * LOOKS_PER_SEARCH;
 
     /** The member's answer to a new link takes milliseconds, and a new client waits for it. */
     private static final long ANSWER_POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -48,6 +52,9 @@ final class IpcWatcher implements AutoCloseable
     private IpcProbe probe;
     private boolean isHandedOver;
     private int looksUntilSearch;
+    private int looksLeft = LOOKS_PER_CHANGE;
+    /** Null while the member is reached, and during the first looks. */
+    private DriverSigns signs;
 
     /** Starts the thread. */
     IpcWatcher(final LinkSettings settings, final ClientEndpoint member, final FragmentReceiver receiver)
@@ -126,6 +133,7 @@ final class IpcWatcher implements AutoCloseable
         }
         Thread.interrupted();
         dropLink(false);
+        closeSigns();
     }
 
     private void look()
@@ -139,10 +147,36 @@ final class IpcWatcher implements AutoCloseable
                 dropLink(isDriverRunning);
             }
         }
-        if (!isHandedOver)
+        if (!isHandedOver && mayHaveNews())
         {
             approach(findDirectory());
         }
+        if (isHandedOver)
+        {
+            closeSigns();
+        }
+    }
+
+    /** To look for the member allocates. So while it is down, the watcher does that only after a sign of change. */
+    private boolean mayHaveNews()
+    {
+        if (null == signs && 0 == looksLeft)
+        {
+            signs = new DriverSigns(search, member.memberId(), null == driver ? null : driver.directoryName());
+        }
+        if (null != signs && signs.hasChanged() || null != probe && (!probe.hasAnswered() || probe.hasFoundMember()))
+        {
+            looksLeft = LOOKS_PER_CHANGE;
+        }
+        final boolean isDue = looksLeft > 0;
+        looksLeft -= isDue ? 1 : 0;
+        return isDue;
+    }
+
+    private void closeSigns()
+    {
+        CloseHelper.close(signs);
+        signs = null;
     }
 
     /** @param name of the directory in which the member may be; null if there is none. */
@@ -213,6 +247,7 @@ final class IpcWatcher implements AutoCloseable
 
     private void dropLink(final boolean isDriverRunning)
     {
+        looksLeft = LOOKS_PER_CHANGE;
         if (null == probe)
         {
             return;

@@ -16,6 +16,9 @@ import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;
 
+import java.net.InetAddress;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
@@ -35,6 +38,8 @@ final class ReplyStream implements AutoCloseable
     private final ManyToOneConcurrentLinkedQueue<Integer> lostImages = new ManyToOneConcurrentLinkedQueue<>();
     /** Aeron's thread changes it. */
     private final Set<Integer> images = ConcurrentHashMap.newKeySet();
+    /** By this machine's address, which may be null. */
+    private final Map<InetAddress, String> toldChannels = new HashMap<>();
     private long registrationId = Aeron.NULL_VALUE;
     /** Null until it is open. */
     private Subscription subscription;
@@ -86,10 +91,20 @@ final class ReplyStream implements AutoCloseable
         return null != subscription;
     }
 
-    /** The channel of an open subscription with its port; null until the driver has bound one. */
-    String resolvedChannel()
+    /**
+     * As {@link ResponseAddress#channelFor}, for an open subscription; null until the driver has bound a port. A client
+     * without a leader asks again and again, so only the first answer for an address allocates.
+     */
+    String channelFor(final InetAddress local, final ResponseAddress address)
     {
-        return subscription.tryResolveChannelEndpointPort();
+        String told = toldChannels.get(local);
+        if (null == told)
+        {
+            final String resolved = subscription.tryResolveChannelEndpointPort();
+            told = null == resolved ? null : address.channelFor(local, resolved);
+            toldChannels.put(local, told);
+        }
+        return told;
     }
 
     /** Returns the number of fragments that it has passed to the receiver. */

@@ -14,6 +14,7 @@ import java.net.UnknownHostException;
 import java.nio.channels.DatagramChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 
 /**
  * The route from this machine to a member that is reached by UDP, and this machine's address on it.
@@ -23,7 +24,8 @@ import java.util.List;
  * one a local port of its own, for which the driver opens another socket. To name the address itself would fail in
  * tunnels, because Aeron finds only interfaces with multicast.
  * <p>
- * The thread that uses the client owns it. A name service may take many seconds, so another thread asks that.
+ * The thread that uses the client owns it. A name service may take many seconds, so another thread asks that. That
+ * thread also makes the repeated checks of the address, because each one allocates.
  * <p>
  * Naming a port needs no change in the media driver, which may belong to another program. A client whose endpoint names
  * an {@code interface} keeps the old socket.
@@ -38,12 +40,17 @@ final class Route
 
     final ClientEndpoint member;
     private final Names names;
+    private final Executor threads;
+    private final Runnable lookUp = this::lookUp;
     private final String host;
+    private final boolean isName;
     private final int port;
     /** The member's latest address; null until its name was found. */
     private volatile InetAddress remote;
     /** This machine's latest address on the way; null until there was one. */
     private volatile InetAddress local;
+    /** This machine's address at the latest probe of either thread; null if it had none. */
+    private volatile InetAddress probed;
     private volatile boolean isLookingUp;
     private volatile int lookUpCount;
     /**
@@ -55,31 +62,30 @@ final class Route
     /** Those that may still be open: a stream that grows has two for a while. */
     private final List<Outlet> outlets = new ArrayList<>();
 
-    Route(final ClientEndpoint member, final Names names)
+    Route(final ClientEndpoint member, final Names names, final Executor threads)
     {
         this.member = member;
         this.names = names;
+        this.threads = threads;
         final String endpoint = ChannelUri.parse(member.channel()).get(CommonContext.ENDPOINT_PARAM_NAME);
         final int colon = endpoint.lastIndexOf(':');
         host = endpoint.substring(0, colon);
+        isName = ResponseAddress.isName(host);
         port = Integer.parseInt(endpoint.substring(colon + 1));
     }
 
-    /** Asks the name service on the calling thread, and waits for it. */
+    /** Asks the name service and the kernel on the calling thread, and waits for them. */
     void lookUp()
     {
         try
         {
-            final InetAddress found = names.addressOf(host);
+            final InetAddress found = find();
+            probed = null == found ? null : probe(found);
             if (null == remote)
             {
-                local = probe(found);
+                local = probed;
             }
             remote = found;
-        }
-        catch (final UnknownHostException ignore)
-        {
-            // The name may come later. If the name service is down, the earlier address is the best guess.
         }
         finally
         {
@@ -88,10 +94,23 @@ final class Route
         }
     }
 
-    /** Begins to ask the name service, unless it is being asked. Does not wait. */
+    private InetAddress find()
+    {
+        try
+        {
+            return names.addressOf(host);
+        }
+        catch (final UnknownHostException ignore)
+        {
+            // The name may come later. If the name service is down, the earlier address is the best guess.
+            return remote;
+        }
+    }
+
+    /** Begins a {@link #lookUp()}, unless one is running. Does not wait for a name service. */
     void refresh()
     {
-        if (!ResponseAddress.isName(host))
+        if (!isName && null == remote)
         {
             lookUp();
         }
@@ -100,12 +119,13 @@ final class Route
             isLookingUp = true;
             try
             {
-                Thread.ofPlatform().name("ukehi-client-names").daemon().start(this::lookUp);
+                threads.execute(lookUp);
             }
             catch (final OutOfMemoryError ignore)
             {
                 // The system has no thread to spare now, and the next call tries again.
                 isLookingUp = false;
+                check();
             }
         }
     }
@@ -114,7 +134,17 @@ final class Route
     InetAddress check()
     {
         final InetAddress to = remote;
-        final InetAddress present = null == to ? null : probe(to);
+        if (null != to)
+        {
+            probed = probe(to);
+        }
+        return recall();
+    }
+
+    /** As {@link #check()}, by the latest check or look-up. Allocates nothing. */
+    InetAddress recall()
+    {
+        final InetAddress present = null == remote ? null : probed;
         if (null != present)
         {
             if (null != local && !local.equals(present))
@@ -151,7 +181,7 @@ final class Route
     /** Prepares the channel of the next publication to the member. */
     void beforeOpen(final ChannelUri channel)
     {
-        if (null == remote || !outlets.isEmpty())
+        if (null == remote || isName && !outlets.isEmpty())
         {
             refresh();
         }

@@ -48,7 +48,7 @@ class ResponseAddressTest
 
     private static InetAddress from(final ClientEndpoint member)
     {
-        final Route route = new Route(member, InetAddress::getByName);
+        final Route route = new Route(member, InetAddress::getByName, Runnable::run);
         route.lookUp();
         return route.check();
     }

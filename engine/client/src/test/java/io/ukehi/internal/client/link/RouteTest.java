@@ -4,6 +4,7 @@ import io.aeron.ChannelUri;
 import io.aeron.driver.media.UdpChannel;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.AutoClose;
 
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -22,7 +23,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 class RouteTest
 {
     private final Semaphore answers = new Semaphore(Integer.MAX_VALUE);
-    private final Route route = new Route(new ClientEndpoint(1, "aeron:udp?endpoint=member:9101", 100), this::find);
+    @AutoClose
+    private final RouteThreads threads = new RouteThreads();
+    private final Route route =
+        new Route(new ClientEndpoint(1, "aeron:udp?endpoint=member:9101", 100), this::find, threads);
     private volatile String address;
 
     private InetAddress find(final String host) throws UnknownHostException

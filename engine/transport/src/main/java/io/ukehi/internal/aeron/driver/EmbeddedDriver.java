@@ -12,6 +12,7 @@ import io.ukehi.internal.aeron.stream.BrokenStreams;
 import io.ukehi.internal.aeron.version.AeronInternals;
 import io.ukehi.internal.aeron.version.AeronPart;
 import io.ukehi.internal.aeron.version.AeronVersions;
+import io.ukehi.internal.aeron.version.SocketLists;
 import io.ukehi.internal.os.FileErrors;
 import io.ukehi.internal.shm.DriverDirectory;
 import io.ukehi.internal.thread.HelperIdle;
@@ -96,6 +97,7 @@ public final class EmbeddedDriver implements AutoCloseable
             final GroupAccess access = null == ipcGroup ? null : new GroupAccess(context, ipcGroup);
             launched = DriverLaunch.launch(context, directory, isHidden || null != access || null != sockets.security);
             agents.onLaunched(launched, queued);
+            SocketLists.replace(context);
             if (null != access)
             {
                 access.open();

@@ -134,9 +134,13 @@ public final class NamedDirectory
             return "the file permissions deny this user the media driver in " + name + ". Set ukehi.ipc.group of " +
                 "the member to a group of this user, or start an external driver with such a group and umask 007";
         }
-        final long heartbeatMs = DriverFiles.read(name, DriverFiles::heartbeatMs);
-        return System.currentTimeMillis() - heartbeatMs <= CommonContext.DEFAULT_DRIVER_TIMEOUT_MS ?
-            null : "no media driver runs in " + name;
+        return isRecent(DriverFiles.read(name, DriverFiles::heartbeatMs)) ? null : "no media driver runs in " + name;
+    }
+
+    /** Whether a driver with this {@link DriverFiles#heartbeatMs()} has lately shown that it runs. */
+    public static boolean isRecent(final long heartbeatMs)
+    {
+        return System.currentTimeMillis() - heartbeatMs <= CommonContext.DEFAULT_DRIVER_TIMEOUT_MS;
     }
 
     /** As {@link #isDenied}, but false for a member that is starting, and may still give its files to a group. */

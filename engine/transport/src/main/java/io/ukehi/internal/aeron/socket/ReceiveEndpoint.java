@@ -73,6 +73,7 @@ public final class ReceiveEndpoint extends ReceiveChannelEndpoint
     /** Whether one read may return several datagrams. */
     private boolean isJoining;
     private int imageCount;
+    private SourceAddresses sources;
     /** Null unless a member listens at all addresses, and is known by one of them. */
     private SecondSocket second;
     private ReadPace secondPace;
@@ -103,6 +104,7 @@ public final class ReceiveEndpoint extends ReceiveChannelEndpoint
         {
             openOwnAddress();
         }
+        sources = new SourceAddresses(receiveDatagramChannel);
         sockets.onOpen(receiveDatagramChannel, pace);
         isJoining = sockets.isOffloading() && UdpOffload.join(receiveDatagramChannel);
     }
@@ -172,9 +174,14 @@ public final class ReceiveEndpoint extends ReceiveChannelEndpoint
         {
             return null;
         }
-        final InetSocketAddress from = super.receive(buffer);
+        final InetSocketAddress from = read(buffer);
         pace.onRead(nowNs, null != from);
         return opened(buffer, from);
+    }
+
+    private InetSocketAddress read(final ByteBuffer buffer)
+    {
+        return sources.senderOf(super.receive(buffer));
     }
 
     /** With security: opens what was read, or else the next datagram that passes. Returns its source, or null. */
@@ -183,7 +190,7 @@ public final class ReceiveEndpoint extends ReceiveChannelEndpoint
         InetSocketAddress from = firstFrom;
         for (int i = 1; null != sealed && null != from && !sealed.open(buffer, from, clock.nanoTime()); i++)
         {
-            from = i < MAX_DROPPED_READS ? super.receive(buffer) : null;
+            from = i < MAX_DROPPED_READS ? read(buffer) : null;
         }
         if (null != second && null != from)
         {
@@ -366,7 +373,7 @@ public final class ReceiveEndpoint extends ReceiveChannelEndpoint
         final int limit = Math.max(MAX_DATAGRAMS, DATAGRAMS_PER_IMAGE * imageCount);
         for (int i = 1; i < limit; i++)
         {
-            final InetSocketAddress nextFrom = opened(datagram, super.receive(datagram));
+            final InetSocketAddress nextFrom = opened(datagram, read(datagram));
             if (null == nextFrom)
             {
                 break;

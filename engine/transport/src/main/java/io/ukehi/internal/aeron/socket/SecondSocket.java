@@ -31,17 +31,16 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class SecondSocket implements AutoCloseable
 {
-    /** A forgotten sender is known again with its next datagram. */
-    private static final int MAX_SENDERS = 16 * 1024;
-
     final DatagramChannel channel;
     final UnsafeBuffer buffer = new UnsafeBuffer(ByteBuffer.allocateDirect(UdpOffload.MAX_LENGTH));
 
     private final SequencedSet<InetSocketAddress> senders = new LinkedHashSet<>();
+    private final SourceAddresses sources;
 
     SecondSocket(final DatagramChannel channel)
     {
         this.channel = channel;
+        sources = new SourceAddresses(channel);
     }
 
     /**
@@ -85,7 +84,7 @@ final class SecondSocket implements AutoCloseable
     {
         try
         {
-            return (InetSocketAddress)channel.receive(datagram.clear());
+            return sources.senderOf((InetSocketAddress)channel.receive(datagram.clear()));
         }
         catch (final IOException ex)
         {
@@ -96,7 +95,7 @@ final class SecondSocket implements AutoCloseable
     /** A datagram of this socket has passed security, if there is any. */
     void onHeard(final InetSocketAddress from)
     {
-        if (senders.add(from) && senders.size() > MAX_SENDERS)
+        if (senders.add(from) && senders.size() > SourceAddresses.MAX_SENDERS)
         {
             senders.removeFirst();
         }

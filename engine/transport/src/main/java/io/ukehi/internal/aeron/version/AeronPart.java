@@ -14,6 +14,11 @@ public enum AeronPart
 {
     SEND("driver.NetworkPublication#send/1", Use.SEND_ALONE),
 
+    DATA_POLLER("driver.MediaDriver$Context#dataTransportPoller/0", Use.ITERATE),
+    DATA_SOCKETS("driver.media.DataTransportPoller#channelAndTransports", Use.ITERATE),
+    CONTROL_POLLER("driver.MediaDriver$Context#controlTransportPoller/0", Use.ITERATE),
+    CONTROL_SOCKETS("driver.media.ControlTransportPoller#transports", Use.ITERATE),
+
     IMAGES("driver.DriverConductor#publicationImages", Use.END_STREAM),
     SCAN_IMAGE("driver.PublicationImage#trackRebuild/1", Use.END_STREAM),
     REMOVE_IMAGE("driver.PublicationImage#removeFromDispatcher/0", Use.END_STREAM),
@@ -39,6 +44,7 @@ public enum AeronPart
     public enum Use
     {
         SEND_ALONE("to send long messages faster"),
+        ITERATE("to poll its sockets without garbage"),
         END_STREAM("to end a stream with invalid frames"),
         SHARE_FILES("to give a group of users the files of new streams"),
         EXECUTOR("to let the driver's executor sleep, and to notice its end"),
