@@ -111,6 +111,15 @@ final class LogReceiver
         {
             throw new IllegalArgumentException(position() + " lies within an entry: poll with a MirrorListener");
         }
+        if (to instanceof final MachineFeed feed && !feed.isBegun)
+        {
+            if (!isSnapshotDue && (1 != nextIndex || calls() > 0))
+            {
+                throw new IllegalArgumentException("a new copy of the state machine would lack all commands before " +
+                    position() + ": subscribe from index 1, and keep one listener for all polls");
+            }
+            feed.isBegun = true;
+        }
         listener = to;
     }
 
@@ -328,6 +337,8 @@ final class LogReceiver
     private final class SnapshotHandler implements StreamReceiver.Handler
     {
         private long stateLimit;
+        /** A snapshot that was begun may have had a higher version than the next one. */
+        private boolean hasToldVersion;
 
         @Override
         public void onData(final long position, final DirectBuffer buffer, final int offset, final int length)
@@ -351,8 +362,9 @@ final class LogReceiver
         {
             final int version = buffer.getInt(offset + Integer.BYTES, ByteOrder.LITTLE_ENDIAN);
             stateLimit = buffer.getLong(offset + 2 * Integer.BYTES, ByteOrder.LITTLE_ENDIAN);
-            if (version > 0)
+            if (version > 0 || hasToldVersion)
             {
+                hasToldVersion = true;
                 // The commands before the snapshot may have a lower version.
                 isSnapshotDue = true;
                 ((MirrorListener)listener).onRulesVersion(version);
@@ -399,7 +411,7 @@ final class LogReceiver
         @Override
         public void onEnd(final StreamCode code, final long position)
         {
-            if (StreamCode.POSITION_GONE == code && !isSnapshotDue && link.onNothingThere())
+            if (StreamCode.POSITION_GONE == code && (isMirror || !isSnapshotDue) && link.onNothingThere())
             {
                 fail(new LogGoneException(nextIndex, firstIndex, isMirror ?
                     "no member has a snapshot that is new enough, so take one or wait for one" :

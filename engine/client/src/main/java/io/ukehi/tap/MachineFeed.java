@@ -1,6 +1,6 @@
 package io.ukehi.tap;
 
-import io.ukehi.internal.observe.Unanswering;
+import io.ukehi.internal.observe.Unsent;
 import io.ukehi.statemachine.Callback;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
@@ -17,6 +17,9 @@ final class MachineFeed implements MirrorListener
 {
     private final StateMachine machine;
     private final Reply reply = new UnsentReply();
+
+    /** Whether a subscriber has polled with this listener. Until then the machine is empty. */
+    boolean isBegun;
 
     MachineFeed(final StateMachine machine)
     {
@@ -91,18 +94,18 @@ final class MachineFeed implements MirrorListener
     }
 
     /** The members fire the timers, send the messages and close the sessions. */
-    private static final class IdleServices implements Services, Unanswering
+    private static final class IdleServices implements Services
     {
         @Override
         public long push(final long sessionId, final DirectBuffer buffer, final int offset, final int length)
         {
-            return 0;
+            return Unsent.NUMBER;
         }
 
         @Override
         public long publish(final long topic, final DirectBuffer buffer, final int offset, final int length)
         {
-            return 0;
+            return Unsent.NUMBER;
         }
 
         @Override

@@ -29,6 +29,7 @@ import io.ukehi.typed.Table;
 import io.ukehi.typed.TypedClient;
 import io.ukehi.typed.TypedMachine;
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -431,6 +432,19 @@ class MirrorTest
                 desk.onStop();
                 cluster.stop(1);
                 Files.deleteIfExists(note.toPath());
+            }
+        }
+    }
+
+    @Test
+    void shouldRefuseToFeedANewCopyFromTheMiddleOfTheLog() throws IOException
+    {
+        try (TestCluster cluster = new TestCluster(directory, 1))
+        {
+            cluster.settings(this::withBook).start().awaitLeader();
+            try (LogSubscriber late = LogSubscriber.from(context(cluster), 2))
+            {
+                assertThrows(IllegalArgumentException.class, () -> late.poll(feed));
             }
         }
     }

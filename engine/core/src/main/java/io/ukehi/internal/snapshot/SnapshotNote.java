@@ -65,13 +65,12 @@ final class SnapshotNote implements SnapshotJob
         final int length = BitUtil.align(HEADER_LENGTH + bytes.length, Long.BYTES);
         try (StorageFile file = storage.create(name, length, Storage.Mapping.PRIVATE))
         {
-            final byte[] content = new byte[length];
-            final UnsafeBuffer buffer = new UnsafeBuffer(content);
-            buffer.putBytes(HEADER_LENGTH, bytes);
-            buffer.putInt(0, bytes.length, LITTLE_ENDIAN);
-            buffer.putInt(
-                Integer.BYTES, new Crc32c().update(buffer, HEADER_LENGTH, bytes.length).value(), LITTLE_ENDIAN);
-            file.write(0, content, 0, length);
+            final UnsafeBuffer header = new UnsafeBuffer(new byte[HEADER_LENGTH]);
+            header.putInt(0, bytes.length, LITTLE_ENDIAN);
+            header.putInt(
+                Integer.BYTES, new Crc32c().update(new UnsafeBuffer(bytes), 0, bytes.length).value(), LITTLE_ENDIAN);
+            file.write(0, header.byteArray(), 0, HEADER_LENGTH);
+            file.write(HEADER_LENGTH, bytes, 0, bytes.length);
             if (isFsynced)
             {
                 file.fsync();

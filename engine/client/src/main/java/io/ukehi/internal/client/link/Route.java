@@ -128,6 +128,11 @@ final class Route
                 check();
             }
         }
+        else
+        {
+            // A name service hangs most often when this machine's network has changed.
+            check();
+        }
     }
 
     /** This machine's present address on the way; null if there is none. Closes the outlets if it has changed. */

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
+import org.agrona.UnsafeApi;
 
 /**
  * Gives the two pollers of a media driver lists of sockets that reuse their iterator.
@@ -36,12 +37,14 @@ public final class SocketLists
             final Field field = (Field)list.find();
             if (ArrayList.class == field.getType())
             {
-                field.set(poller, new Reusing((List<?>)field.get(poller)));
+                // The field is final, and later JDKs warn if reflection sets it.
+                final long offset = UnsafeApi.objectFieldOffset(field);
+                UnsafeApi.putReference(poller, offset, new Reusing((List<?>)field.get(poller)));
             }
         }
         catch (final ReflectiveOperationException ignore)
         {
-            // The JVM does not let a final field change. The driver works with its own list too.
+            // The driver works with its own list too.
         }
     }
 
