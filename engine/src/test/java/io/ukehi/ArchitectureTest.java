@@ -548,7 +548,8 @@ class ArchitectureTest
     void shouldLeaveUncheckedAccessesToMemory()
     {
         noClasses().that()
-            .haveNameNotMatching(".*\\.(Memory|NativeBlocks|FileChannels|EntryFrame|Block|SourceAddresses)(\\$.*)?")
+            .haveNameNotMatching(
+                ".*\\.(Memory|NativeBlocks|FileChannels|EntryFrame|Block|SourceAddresses|SocketLists)(\\$.*)?")
             .should().dependOnClassesThat(belongToAnyOf(org.agrona.UnsafeApi.class))
             .check(ENGINE);
     }
