@@ -61,9 +61,8 @@ step_smoke() { system_tests package -Dgroups='long & smoke' -pl '!benchmarks'; }
 # that need equal versions are left out.
 step_aeron()
 {
-    local mixed='!AeronPartTest#shouldTakeTheVersionOfTheBuild,!AeronVersionsTest#shouldRefuseAnOldAgronaAtEachStart'
     named_tests engine/system-tests -Daeron.version=1.54.4 -Daeron-cluster.version=1.51.0 \
-        -Dtest="io/ukehi/internal/aeron/**/*Test,NodeMembersTest,$mixed"
+        -Dtest='io/ukehi/internal/aeron/**/*Test,NodeMembersTest,!AeronPartTest#shouldTakeTheVersionOfTheBuild,!AeronVersionsTest#shouldRefuseAnOldAgronaAtEachStart'
 }
 
 step_examples()

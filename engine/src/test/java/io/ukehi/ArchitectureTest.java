@@ -542,7 +542,7 @@ class ArchitectureTest
 
     /**
      * Two of the others only allocate memory or set a flag, and two check each range before they read it. The last
-     * reaches three fields of a socket, whose types it checks.
+     * two reach fields of a socket and of a poller, whose types they check.
      */
     @Test
     void shouldLeaveUncheckedAccessesToMemory()

@@ -45,7 +45,7 @@ class TestSelectionTest
         final List<Path> tests = testSources();
         for (final String name : names)
         {
-            final String[] parts = name.split("#");
+            final String[] parts = name.replace("!", "").split("#");
             final PathMatcher pattern = ROOT.getFileSystem().getPathMatcher("glob:**/" + parts[0] + ".java");
             assertTrue(tests.stream().filter(pattern::matches)
                 .anyMatch(file -> read(file).contains(parts.length > 1 ? " " + parts[1] + "(" : "Test")), name);

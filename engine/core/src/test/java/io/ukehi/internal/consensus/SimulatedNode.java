@@ -7,6 +7,7 @@ import io.ukehi.internal.raft.DoubtStore;
 import io.ukehi.internal.raft.InMemoryDoubt;
 import io.ukehi.internal.raft.InMemoryHardState;
 import io.ukehi.internal.raft.InMemoryLog;
+import io.ukehi.internal.raft.Messages;
 import io.ukehi.internal.raft.PeerMessage;
 import io.ukehi.internal.raft.RaftEvents;
 import io.ukehi.internal.raft.RaftListener;
@@ -76,6 +77,7 @@ public final class SimulatedNode implements RaftInvariants.Replica
         log.entriesPerSegment(settings.entriesPerSegment);
         final Listener listener = new Listener();
         raft = new Raft(config, log, hardState, doubt, tokens, sender, listener, listener);
+        raft.readiness().set(0, Messages.PACE_WITHOUT_STATE);
         isPaused = false;
         beginCycle();
     }

@@ -89,6 +89,7 @@ final class SoloRaft implements RaftListener, RaftEvents
     SoloRaft start()
     {
         raft = new Raft(config, log, hardState, doubt, tokens, sender, this, this);
+        raft.readiness().set(0, Messages.PACE_WITHOUT_STATE);
         raft.onCycle(nowNs, epochNs);
         return this;
     }
@@ -97,6 +98,7 @@ final class SoloRaft implements RaftListener, RaftEvents
     SoloRaft start(final InMemoryCluster memory)
     {
         raft = new Raft(config, log, hardState, doubt, tokens, sender, this, this);
+        raft.readiness().set(0, Messages.PACE_WITHOUT_STATE);
         raft.cluster(memory, operator);
         raft.onCycle(nowNs, epochNs);
         return this;

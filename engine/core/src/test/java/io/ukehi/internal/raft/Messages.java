@@ -5,6 +5,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 /** New messages from their values, for tests. Each is to a peer if it is sent, and from it if it is received. */
 public final class Messages
 {
+    /** A node without a state machine is never behind. */
+    public static final int PACE_WITHOUT_STATE = Integer.MAX_VALUE;
+
     private static final byte[] NOTHING = {};
 
     private Messages()
@@ -81,7 +84,7 @@ public final class Messages
         message.conflictTerm = conflictTerm;
         // This follower applies each entry at once.
         message.appliedIndex = Math.max(0, matchIndex);
-        message.pace = Integer.MAX_VALUE;
+        message.pace = PACE_WITHOUT_STATE;
         return message;
     }
 
