@@ -99,6 +99,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
     /** Null if the duty cycle has its own thread. */
     volatile InvokedCycle invokedCycle;
     private volatile NodeThread agentThread;
+    private final WarmUp warmUp;
     private final Shutdown shutdown;
     private final ThreadGuard guard;
     private final Runnable limitKeepAlive;
@@ -143,6 +144,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
         this.clients = new NodeClients(
             context, () -> agent.member.links.clientEndpoints, () -> aeron.frontend().clusterIdentity(), keepAlive,
             errors);
+        this.warmUp = new WarmUp(context, counters);
         this.shutdown = new Shutdown("member " + context.memberId(), this, clock, CALLBACK_TIMEOUT_NS);
         this.guard = new ThreadGuard(errors);
         this.limitKeepAlive = keepAlive::limit;
@@ -202,6 +204,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
                 keepAlive.hold();
             }
             start();
+            warmUp.start();
         }
         catch (final Throwable thrown)
         {
@@ -433,6 +436,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
             sleeper::close,
             () -> CloseHelper.close(errors, null == shared ? security : null),
             commands::free,
+            warmUp::stop,
             () -> CloseHelper.close(errors, null == member ? null : member.replica::free),
             keepAlive::release};
     }

@@ -72,4 +72,22 @@ public final class FreePorts
     {
         return pick(1)[0];
     }
+
+    /** Ports that the kernel chooses, so no server that starts later on this machine has one in its settings. */
+    public static int[] ephemeral(final int count) throws IOException
+    {
+        final List<DatagramSocket> sockets = new ArrayList<>();
+        try
+        {
+            while (sockets.size() < count)
+            {
+                sockets.add(new DatagramSocket(0, InetAddress.getByName("localhost")));
+            }
+            return sockets.stream().mapToInt(DatagramSocket::getLocalPort).toArray();
+        }
+        finally
+        {
+            CloseHelper.closeAll(sockets);
+        }
+    }
 }

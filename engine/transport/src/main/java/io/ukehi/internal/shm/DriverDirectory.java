@@ -33,18 +33,22 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
  * </pre>
  * The lock shows whether the process is alive, also if containers share the memory and do not see each other's
  * processes. Only a lock file of this user marks a directory for removal, because anybody can create these names. Even
- * then, only the files of a driver are deleted. Any thread.
+ * then, only the files of a driver or a rehearsal are deleted. Any thread.
  */
 public final class DriverDirectory implements AutoCloseable
 {
     /** Begins the name of the inner directory in which a driver starts. */
     public static final String LAUNCH_PREFIX = "launch-";
 
+    /** The inner directory with the files of a rehearsal. */
+    public static final String REHEARSAL = "rehearsal";
+
     private static final String MARK = "-ukehi-";
     private static final String LOCK = ".lock";
     private static final String LOST_AND_FOUND = "lost+found";
     private static final Pattern DRIVER_FILE = Pattern.compile("cnc\\.dat|loss-report\\.dat|blank\\.template|" +
-        "(publications|images)(/[^/]*\\.logbuffer)?|" + LAUNCH_PREFIX + "\\p{XDigit}{16}(/cnc\\.dat)?");
+        "(publications|images)(/[^/]*\\.logbuffer)?|" + LAUNCH_PREFIX + "\\p{XDigit}{16}(/cnc\\.dat)?|" +
+        REHEARSAL + "(/.*)?");
     /** Further numbers are random, so another user cannot take all names. */
     private static final int COUNTED_NAMES = 100;
     private static final int MAX_NAMES = COUNTED_NAMES + 3;

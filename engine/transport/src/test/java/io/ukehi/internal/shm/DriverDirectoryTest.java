@@ -45,6 +45,7 @@ class DriverDirectoryTest
         {
             final DriverDirectory directory = DriverDirectory.open(args[0], 1);
             Files.createDirectories(Path.of(directory.name(), "images"));
+            Files.createDirectories(Path.of(directory.name(), DriverDirectory.REHEARSAL, "data-1", "snapshot"));
             System.out.println(directory.name());
             Thread.sleep(TimeUnit.MINUTES.toMillis(10));
         }

@@ -2,6 +2,7 @@ package io.ukehi.internal.client.link;
 
 import io.ukehi.internal.connection.FragmentReceiver;
 import io.ukehi.internal.connection.Outlet;
+import io.ukehi.internal.thread.Rehearsal;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.IdleStrategy;
 
@@ -30,6 +31,7 @@ final class IpcClientPort implements ClientPort
     private final boolean hasCertificate;
     private final IdleStrategy idleStrategy;
     private final IpcIdle ipcIdle;
+    private final Rehearsal rehearsal = new Rehearsal(new LoopbackStream());
     /** Whether any driver that runs is better than one of the client's own. */
     private boolean prefersBorrowing;
     /** The directory of the borrowed driver; null if there is none. */
@@ -58,6 +60,11 @@ final class IpcClientPort implements ClientPort
         opened.forEach(member -> member.watcher.onChange(network::wake));
         ipcIdle = new IpcIdle(members, network.idleStrategy(), settings.idleStrategy(), () -> null != borrowed);
         idleStrategy = settings.hasIdleStrategy() ? settings.idleStrategy() : ipcIdle;
+        // A borrowed driver is warm. With security the process must open no port that lacks it.
+        if (null == borrowed && !hasCertificate && members.length < settings.members().size())
+        {
+            rehearsal.start();
+        }
     }
 
     private AeronClientPort openNetwork(final LinkSettings settings, final FragmentReceiver receiver)
@@ -255,6 +262,6 @@ final class IpcClientPort implements ClientPort
     @Override
     public void close()
     {
-        CloseHelper.closeAll(() -> CloseHelper.closeAll(members), network);
+        CloseHelper.closeAll(() -> CloseHelper.closeAll(members), network, rehearsal);
     }
 }
