@@ -23,7 +23,7 @@ public final class BookMessages
     public static final int FILLS_OFFSET = 20;
     public static final int STATUS_OFFSET = 24;
     public static final int TAKER_OFFSET = 8;
-    static final int ID_OFFSET = 8;
+    public static final int ID_OFFSET = 8;
     static final int ACCOUNT_OFFSET = 16;
     static final int PRICE_OFFSET = 24;
     static final int LIFETIME_OFFSET = 32;

@@ -114,7 +114,7 @@ public final class MatchingEngine implements StateMachine
         return BookMessages.CANCELLED;
     }
 
-    /** On Aeron Cluster a timer may fire although it was cancelled, and its order is then gone. */
+    /** On Aeron Cluster a cancelled timer fires too, and its order is then gone. */
     @Override
     public void onTimer(final CommandHeader header, final long timerId)
     {

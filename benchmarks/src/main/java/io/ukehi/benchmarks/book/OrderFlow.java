@@ -8,11 +8,12 @@ import org.agrona.MutableDirectBuffer;
 /**
  * The commands of a client, as a function of their numbers, so that each system gets the same ones. Half are limit
  * orders near the middle price, 47 % cancel a recent one, and 3 % cross the spread and never rest. An order that is
- * neither filled nor cancelled expires after 2 to 4 s.
+ * neither filled nor cancelled expires after 100 to 200 ms, and so within a turn of a comparison.
  */
 public final class OrderFlow
 {
-    public static final long MIN_LIFETIME_NS = 2_000_000_000L;
+    public static final long MIN_LIFETIME_NS = 100_000_000L;
+    public static final long MAX_LIFETIME_NS = 2 * MIN_LIFETIME_NS;
 
     private static final int MIDDLE = RestingOrders.TICKS / 2;
     /** The ticks between the middle and the furthest order. */

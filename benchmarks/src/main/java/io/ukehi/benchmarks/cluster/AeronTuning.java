@@ -71,7 +71,6 @@ record AeronTuning(int cpus, int receiveLength, int sendLength)
         final Map<String, String> properties = new TreeMap<>();
         putLengths(properties, mtu);
         putFlowControl(properties);
-        putTimers(properties);
         putThreads(properties);
         putTimeouts(properties);
         properties.put("agrona.disable.bounds.checks", "true");
@@ -108,17 +107,6 @@ record AeronTuning(int cpus, int receiveLength, int sendLength)
     {
         properties.put("aeron.multicast.flow.control.strategy", MinMulticastFlowControl.class.getName());
         properties.put("aeron.flow.control.group.min.size", Integer.toString(Comparison.MEMBERS - 1));
-    }
-
-    /**
-     * The wheel searches a tick for a free place, so it has enough ticks to give each millisecond of an order's life
-     * its own. A service sends each timer to its consensus module, and would wait for room in the default's 128 KiB.
-     */
-    private static void putTimers(final Map<String, String> properties)
-    {
-        properties.put("aeron.cluster.wheel.tick.resolution", "1ms");
-        properties.put("aeron.cluster.ticks.per.wheel", "4096");
-        properties.put("aeron.cluster.control.channel", "aeron:ipc?term-length=8m");
     }
 
     /** Threads spin only if each has a CPU, and one is left for the kernel and the compilers. */

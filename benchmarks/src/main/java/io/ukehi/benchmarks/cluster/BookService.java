@@ -11,28 +11,40 @@ import io.aeron.cluster.service.Cluster;
 import io.aeron.logbuffer.Header;
 import io.ukehi.benchmarks.book.BookMessages;
 import io.ukehi.benchmarks.book.MatchingEngine;
+import io.ukehi.benchmarks.book.OrderFlow;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.Services;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
+import org.agrona.collections.LongArrayList;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The {@link MatchingEngine} as a service of Aeron Cluster, with the cluster's own timers. Aeron Cluster has no topics,
- * so each session gets the market. The service does no more than the book needs: it neither numbers nor keeps messages,
- * does not know which timers are pending, and takes no snapshots.
+ * The {@link MatchingEngine} as a service of Aeron Cluster, which has no topics, so each session gets the market. The
+ * service does no more than the book needs: it neither numbers nor keeps messages, and takes no snapshots.
+ * <p>
+ * The consensus module reads only 25 requests for timers in a cycle, and no setting changes that. So the service keeps
+ * the book's timers itself, and the times of the commands fire them. One timer of the cluster covers the pauses.
  */
 final class BookService extends AeronClusterSystem.EchoService implements Services, CommandHeader, Reply
 {
     static final String TITLE = Systems.REFERENCE + "-book";
 
+    private static final int SLOTS = 1 + (int)NANOSECONDS.toMillis(OrderFlow.MAX_LIFETIME_NS);
+    private static final long PAUSE_MS = 2;
+
+    /** A ring with the timers of each millisecond from {@link #firedMs} on. */
+    private final LongArrayList[] timers =
+        Stream.generate(LongArrayList::new).limit(SLOTS).toArray(LongArrayList[]::new);
     private final MatchingEngine book = new MatchingEngine();
     private final UnsafeBuffer ack = new UnsafeBuffer(new byte[BookMessages.ACK_LENGTH]);
     private final List<ClientSession> sessions = new ArrayList<>();
     private Cluster cluster;
+    private long firedMs;
     private long sessionId;
     private int ackLength;
 
@@ -65,6 +77,7 @@ final class BookService extends AeronClusterSystem.EchoService implements Servic
         final int length,
         final Header header)
     {
+        fireTimers(timestamp);
         sessionId = session.id();
         ackLength = 0;
         book.onCommand(this, buffer, offset, length, this);
@@ -74,7 +87,29 @@ final class BookService extends AeronClusterSystem.EchoService implements Servic
     @Override
     public void onTimerEvent(final long correlationId, final long timestamp)
     {
-        book.onTimer(this, correlationId);
+        fireTimers(timestamp);
+    }
+
+    private void fireTimers(final long nowMs)
+    {
+        if (nowMs <= firedMs)
+        {
+            return;
+        }
+        for (long ms = firedMs + 1; ms <= Math.min(nowMs, firedMs + SLOTS); ms++)
+        {
+            final LongArrayList due = timers[(int)(ms % SLOTS)];
+            for (int i = 0; i < due.size(); i++)
+            {
+                book.onTimer(this, due.getLong(i));
+            }
+            due.clear();
+        }
+        firedMs = nowMs;
+        while (!cluster.scheduleTimer(0, nowMs + PAUSE_MS))
+        {
+            cluster.idleStrategy().idle();
+        }
     }
 
     @Override
@@ -109,20 +144,14 @@ final class BookService extends AeronClusterSystem.EchoService implements Servic
     @Override
     public boolean schedule(final long timerId, final long deadlineNs)
     {
-        while (!cluster.scheduleTimer(timerId, NANOSECONDS.toMillis(deadlineNs)))
-        {
-            cluster.idleStrategy().idle();
-        }
+        timers[(int)(NANOSECONDS.toMillis(deadlineNs) % SLOTS)].addLong(timerId);
         return true;
     }
 
+    /** The timer fires all the same, and the book ignores it, because no id of an order comes twice. */
     @Override
     public boolean cancel(final long timerId)
     {
-        while (!cluster.cancelTimer(timerId))
-        {
-            cluster.idleStrategy().idle();
-        }
         return true;
     }
 

@@ -55,9 +55,10 @@ final class Comparison implements Callable<Integer>
             "with it, both sides run an order book instead of the echo.")
     private List<String> systems;
 
-    @Option(names = "--aeron", split = ",", paramLabel = "KIND", defaultValue = "64k,8k,1408," + PACKED,
+    @Option(names = "--aeron", split = ",", paramLabel = "KIND",
         description = "The Aeron Clusters. 64k, 8k and 1408 are the lengths of their datagrams, and each command is " +
-            "a message. " + PACKED + " has 64k, and its application packs many commands into a message.")
+            "a message. " + PACKED + " has 64k, and its application packs many commands into a message. " +
+            "By default all take part, but " + PACKED + " has no order book.")
     private List<String> kinds;
 
     @Option(names = "--outstanding", split = ",", defaultValue = "1024,4096,16384," + MAX_IN_FLIGHT,
@@ -112,8 +113,13 @@ final class Comparison implements Callable<Integer>
         }
     }
 
-    private void check()
+    /** Returns the Aeron Clusters that take part. */
+    List<String> check()
     {
+        if (null == kinds)
+        {
+            kinds = Stream.of("64k", "8k", "1408", PACKED).filter(kind -> !isBook() || !PACKED.equals(kind)).toList();
+        }
         if (rounds < 1 || warmUpS > MAX_WARM_UP_S)
         {
             throw new IllegalArgumentException(
@@ -134,7 +140,7 @@ final class Comparison implements Callable<Integer>
         if (isBook() && (systems.size() > 1 || kinds.contains(PACKED)))
         {
             throw new IllegalArgumentException(
-                BookSystem.TITLE + " must be the only one of --systems, and needs --aeron with 64k, 8k or 1408");
+                BookSystem.TITLE + " must be the only one of --systems, and --aeron must not have " + PACKED);
         }
         if (basePort < 1 || basePort > MAX_BASE_PORT)
         {
@@ -148,6 +154,7 @@ final class Comparison implements Callable<Integer>
                 throw new IllegalArgumentException(name + " runs only in one process: leave it out of --systems");
             }
         }
+        return kinds;
     }
 
     private boolean isBook()

@@ -1,6 +1,7 @@
 package io.ukehi.benchmarks.cluster;
 
 import io.ukehi.benchmarks.Turns;
+import io.ukehi.internal.cli.load.MachineFigures;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -20,7 +21,7 @@ final class Pairings implements AutoCloseable
 
     /** With fewer rounds, not even the lowest and the highest ratio enclose the median with 95 % confidence. */
     private static final int ROUNDS_FOR_INTERVAL = 6;
-    /** They outlast the orders that a book has got at its highest rate, whose expiries would delay the commands. */
+    /** After the highest rate, the compilers and the disk may still have work, which would delay the commands. */
     private static final int SETTLING_ROUNDS = 2;
 
     private final List<Side> references;
@@ -88,15 +89,23 @@ final class Pairings implements AutoCloseable
 
     private void printMedians(final List<Side> sides, final Turns<Side.Turn> turns, final boolean isClosedLoop)
     {
-        out.printf("%n  %-36s %9s %11s %10s %10s %8s %6s%n", "medians of " + rounds,
-            isClosedLoop ? "in flight" : "due/s", "replies/s", "p50 us", "p99 us", "cpu ns", "jit %");
+        out.printf("%n  %-36s %9s %11s %10s %10s %8s %6s %8s%n", "medians of " + rounds,
+            isClosedLoop ? "in flight" : "due/s", "replies/s", "p50 us", "p99 us", "cpu ns", "jit %", "stall %");
+        boolean isSpoilt = false;
         for (int i = 0; i < sides.size(); i++)
         {
             final Side side = sides.get(i);
-            out.printf(Locale.ROOT, "  %-36s %,9d %,11.0f %,10.0f %,10.0f %,8.0f %6.1f%n",
+            final double stillShare = turns.median(i, Side.Turn::stillShare);
+            isSpoilt |= stillShare >= MachineFigures.SPOILING_SHARE;
+            out.printf(Locale.ROOT, "  %-36s %,9d %,11.0f %,10.0f %,10.0f %,8.0f %6.1f %9s%n",
                 side.title(), isClosedLoop ? side.inFlight() : side.perSecond(), turns.median(i, Side.Turn::perSecond),
                 turns.median(i, Side.Turn::p50Us), turns.median(i, Side.Turn::p99Us),
-                turns.median(i, Side.Turn::cpuNs), 100 * turns.median(i, Side.Turn::compilerShare));
+                turns.median(i, Side.Turn::cpuNs), 100 * turns.median(i, Side.Turn::compilerShare),
+                MachineFigures.stillText(stillShare));
+        }
+        if (isSpoilt)
+        {
+            out.println("  " + MachineFigures.SPOILT_NOTE);
         }
     }
 

@@ -39,8 +39,13 @@ final class Side implements AutoCloseable
     {
     }
 
-    /** @param isSteady whether the leader stayed the same, and answered every command. */
-    record Turn(double perSecond, double p50Us, double p99Us, double cpuNs, double compilerShare, boolean isSteady)
+    /**
+     * @param stillShare of the time in which the machine stood still.
+     * @param isSteady   whether the leader stayed the same, and answered every command.
+     */
+    record Turn(
+        double perSecond, double p50Us, double p99Us, double cpuNs, double compilerShare, double stillShare,
+        boolean isSteady)
     {
     }
 

@@ -49,8 +49,9 @@ final class SideMain
                 final long term = cluster.term();
                 final LoadResult result = load(cluster, settings, line.split(" "));
                 cluster.checkRunning();
-                System.out.printf(Locale.ROOT, "%s%f %f %f %f %f %b%n", ANSWER, result.perSecond(), result.micros(50),
-                    result.micros(99), result.cpuNsPerCommand(), result.machine().compilerShare(),
+                System.out.printf(Locale.ROOT, "%s%f %f %f %f %f %f %b%n", ANSWER, result.perSecond(),
+                    result.micros(50), result.micros(99), result.cpuNsPerCommand(), result.machine().compilerShare(),
+                    result.machine().stillShare(),
                     term == cluster.term() && 0 == result.unanswered() && result.perSecond() > 0);
             }
         }

@@ -61,7 +61,7 @@ final class SideProcesses implements Side.Load
         final String[] words = readAnswer().split(" ");
         signal("-STOP");
         return new Side.Turn(parseDouble(words[0]), parseDouble(words[1]), parseDouble(words[2]),
-            parseDouble(words[3]), parseDouble(words[4]), Boolean.parseBoolean(words[5]));
+            parseDouble(words[3]), parseDouble(words[4]), parseDouble(words[5]), Boolean.parseBoolean(words[6]));
     }
 
     private String readAnswer() throws IOException

@@ -8,23 +8,26 @@ import io.ukehi.internal.cli.load.EchoClient;
 import io.ukehi.internal.cli.load.EchoListener;
 import java.util.function.Function;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.Long2LongCounterMap;
+import org.agrona.collections.Long2LongHashMap;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The client of an order book, on any system. It sends the {@link OrderFlow} with the stamps of the load generator, and
- * a command has come back with its ack. It gets each execution twice: for its session, and from the market.
+ * a command has come back with its ack and its executions. It gets each of these twice: for its session, and from the
+ * market. So a system gains nothing by sending acks first.
  */
 final class Trader implements EchoClient
 {
-    /** No command is sent while more executions are missing, so a system gains nothing by sending only acks. */
-    static final int MAX_MISSING = 16_384;
-
     private final UnsafeBuffer command = new UnsafeBuffer(new byte[BookMessages.ORDER_LENGTH]);
+    /** For each order, the executions that its ack has announced, less those that have arrived. */
+    private final Long2LongCounterMap missing = new Long2LongCounterMap(0);
+    /** Of the orders that have their acks, and wait for executions. */
+    private final Long2LongHashMap stamps = new Long2LongHashMap(Long.MIN_VALUE);
     private final EchoClient line;
     private EchoListener listener = EchoListener.NONE;
     private long sentCount;
-    private long missingCount;
     private long expiryCount;
 
     /** @param connector returns a client that passes all its replies and messages to {@link #onMessage}. */
@@ -37,7 +40,7 @@ final class Trader implements EchoClient
     public boolean offer(final DirectBuffer buffer, final int offset, final int length)
     {
         command.putLong(BookMessages.STAMP_OFFSET, buffer.getLong(offset));
-        if (missingCount > MAX_MISSING || !line.offer(command, 0, OrderFlow.encode(sentCount + 1, command)))
+        if (!line.offer(command, 0, OrderFlow.encode(sentCount + 1, command)))
         {
             return false;
         }
@@ -56,23 +59,32 @@ final class Trader implements EchoClient
     {
         if (BookMessages.EXECUTION_LENGTH == length)
         {
-            final boolean isExpiry = 0 == buffer.getLong(offset + BookMessages.TAKER_OFFSET);
-            expiryCount += isExpiry ? 1 : 0;
-            missingCount -= isExpiry ? 0 : 1;
+            final long takerId = buffer.getLong(offset + BookMessages.TAKER_OFFSET, LITTLE_ENDIAN);
+            if (0 == takerId)
+            {
+                expiryCount++;
+            }
+            else if (0 == missing.decrementAndGet(takerId))
+            {
+                listener.onEcho(stamps.remove(takerId));
+            }
             return;
         }
         if (BookMessages.REFUSED == buffer.getByte(offset + BookMessages.STATUS_OFFSET))
         {
             throw new IllegalStateException("the book has refused an order: give the members more heap for timers");
         }
-        missingCount += 2L * buffer.getInt(offset + BookMessages.FILLS_OFFSET, LITTLE_ENDIAN);
-        listener.onEcho(buffer.getLong(offset + BookMessages.STAMP_OFFSET, LITTLE_ENDIAN));
-    }
-
-    /** The executions that acks have announced, and that have not arrived. */
-    long missingCount()
-    {
-        return missingCount;
+        final long stamp = buffer.getLong(offset + BookMessages.STAMP_OFFSET, LITTLE_ENDIAN);
+        final long id = buffer.getLong(offset + BookMessages.ID_OFFSET, LITTLE_ENDIAN);
+        final int fills = buffer.getInt(offset + BookMessages.FILLS_OFFSET, LITTLE_ENDIAN);
+        if (0 == fills || 0 == missing.addAndGet(id, 2L * fills))
+        {
+            listener.onEcho(stamp);
+        }
+        else
+        {
+            stamps.put(id, stamp);
+        }
     }
 
     /** The messages about expiries that have arrived. */

@@ -35,11 +35,19 @@ class ComparisonTest
     {
         for (final String option : List.of("--rounds=0", "--outstanding=0", "--outstanding=65537", "--warmup=31m",
             "--systems=none", "--systems=ukehi-one-thread", "--aeron=4k", "--aeron=8k,8k", "--port=65400",
-            "--rate=-1", "--systems=ukehi-book", "--systems=ukehi,ukehi-book --aeron=8k"))
+            "--rate=-1", "--systems=ukehi-book --aeron=packed", "--systems=ukehi,ukehi-book --aeron=8k"))
         {
             final Comparison comparison = CommandLine.populateCommand(new Comparison(), option.split(" "));
             assertThrows(IllegalArgumentException.class, comparison::call, option);
         }
+    }
+
+    @Test
+    void shouldLeaveOutThePackedAeronClusterOnlyForTheBook()
+    {
+        assertEquals(List.of("64k", "8k", "1408", "packed"), CommandLine.populateCommand(new Comparison()).check());
+        assertEquals(List.of("64k", "8k", "1408"),
+            CommandLine.populateCommand(new Comparison(), "--systems=ukehi-book").check());
     }
 
     @Test

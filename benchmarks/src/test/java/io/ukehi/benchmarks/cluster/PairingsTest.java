@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -17,9 +17,11 @@ import org.junit.jupiter.api.Test;
 
 class PairingsTest
 {
-    private final PrintStream out = new PrintStream(OutputStream.nullOutputStream());
+    private final ByteArrayOutputStream output = new ByteArrayOutputStream();
+    private final PrintStream out = new PrintStream(output);
     private final List<String> launched = new ArrayList<>();
     private int perSecond;
+    private double stillShare;
 
     @Test
     void shouldKeepTheReferencesForAllSystems() throws IOException
@@ -54,6 +56,18 @@ class PairingsTest
 
         assertEquals(List.of("a", "system", "a", "system"), launched);
         assertRatios(pairings, "4.00", "0.25");
+    }
+
+    @Test
+    void shouldSayWhenTheMachineHasStoodStill() throws IOException
+    {
+        perSecond = 10;
+        pairings(side("a", load -> 100)).compare(side("system", load -> 200));
+        assertFalse(output.toString().contains("*"), output::toString);
+
+        stillShare = 0.16;
+        pairings(side("a", load -> 100)).compare(side("system", load -> 200));
+        assertTrue(output.toString().contains("16.0*") && output.toString().contains("stood still"), output::toString);
     }
 
     @Test
@@ -120,8 +134,8 @@ class PairingsTest
             return (pace, leadInMs, measuredMs) ->
             {
                 final double highest = rate.applyAsDouble(++loadCount[0]);
-                return pace.inFlight() > 0 ? new Side.Turn(highest, 0, 1, 0, 0, true) :
-                    new Side.Turn(pace.perSecond(), 0, 1e6 / highest, 0, 0, true);
+                return pace.inFlight() > 0 ? new Side.Turn(highest, 0, 1, 0, 0, 0, true) :
+                    new Side.Turn(pace.perSecond(), 0, 1e6 / highest, 0, 0, stillShare, true);
             };
         }, List.of(1), perSecond, 0, out);
     }

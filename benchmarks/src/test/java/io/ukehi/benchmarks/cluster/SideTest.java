@@ -48,7 +48,8 @@ class SideTest
     @Test
     void shouldWarmUpUntilTheCompilersAreQuietInASteadyTurn() throws IOException
     {
-        start(List.of(7), 60_000, inFlight -> new Side.Turn(1, 0, 0, 0, loadCount < 4 ? 0.5 : 0.01, 4 != loadCount));
+        start(
+            List.of(7), 60_000, inFlight -> new Side.Turn(1, 0, 0, 0, loadCount < 4 ? 0.5 : 0.01, 0, 4 != loadCount));
 
         assertEquals(5, loadCount);
     }
@@ -56,7 +57,7 @@ class SideTest
     @Test
     void shouldEndTheWarmUpWhenTheCompilersStayBusy() throws IOException
     {
-        start(List.of(7), 9000, inFlight -> new Side.Turn(1, 0, 0, 0, 0.5, true));
+        start(List.of(7), 9000, inFlight -> new Side.Turn(1, 0, 0, 0, 0.5, 0, true));
 
         assertEquals(4, loadCount);
     }
@@ -77,7 +78,7 @@ class SideTest
     @Test
     void shouldRepeatAndReportATurnWhenItWasNotSteady() throws IOException
     {
-        final Side side = start(List.of(7), 0, inFlight -> new Side.Turn(loadCount, 0, 0, 0, 0, loadCount > 3));
+        final Side side = start(List.of(7), 0, inFlight -> new Side.Turn(loadCount, 0, 0, 0, 0, 0, loadCount > 3));
 
         assertEquals(4, side.takeTurn().perSecond());
         assertEquals(2, output.toString().lines().filter(line -> line.contains("does not count")).count());
@@ -86,7 +87,7 @@ class SideTest
     @Test
     void shouldGiveUpWhenNoTurnIsSteady() throws IOException
     {
-        final Side side = start(List.of(7), 0, inFlight -> new Side.Turn(1, 0, 0, 0, 0, false));
+        final Side side = start(List.of(7), 0, inFlight -> new Side.Turn(1, 0, 0, 0, 0, 0, false));
 
         assertThrows(IllegalStateException.class, side::takeTurn);
         assertFalse(side.isRunning());
@@ -94,7 +95,7 @@ class SideTest
 
     private static Side.Turn turn(final double perSecond)
     {
-        return new Side.Turn(perSecond, 0, 0, 0, 0, true);
+        return new Side.Turn(perSecond, 0, 0, 0, 0, 0, true);
     }
 
     private Side start(final List<Integer> candidates, final long warmUpMs, final IntFunction<Side.Turn> turns)

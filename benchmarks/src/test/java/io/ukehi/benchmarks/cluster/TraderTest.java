@@ -8,8 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.benchmarks.book.BookMessages;
 import io.ukehi.benchmarks.book.OrderFlow;
+import io.ukehi.internal.cli.load.EchoClient;
 import io.ukehi.internal.cli.load.EchoListener;
 import io.ukehi.log.Durability;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,20 +31,27 @@ class TraderTest
 
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[Comparison.LENGTH]);
 
-    @Test
-    void shouldSendNothingWhileTooManyExecutionsAreMissing()
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void shouldEndAnOrderWithTheLastOfItsAckAndItsExecutions(final int placeOfAck)
     {
-        final Trader trader = new Trader(_ -> new PackedEcho.Client(null));
+        final List<Long> stamps = new ArrayList<>();
+        final Trader trader = new Trader(_ -> (EchoClient)Proxy.newProxyInstance(
+            getClass().getClassLoader(), new Class<?>[]{EchoClient.class}, (_, _, _) -> 0));
+        trader.poll(stamps::add);
+        buffer.putLong(BookMessages.STAMP_OFFSET, 77, LITTLE_ENDIAN);
+        buffer.putLong(BookMessages.ID_OFFSET, 5, LITTLE_ENDIAN);
+        buffer.putLong(BookMessages.TAKER_OFFSET, 5, LITTLE_ENDIAN);
+        buffer.putInt(BookMessages.FILLS_OFFSET, 1, LITTLE_ENDIAN);
         buffer.putByte(BookMessages.STATUS_OFFSET, (byte)1);
-        buffer.putInt(BookMessages.FILLS_OFFSET, Trader.MAX_MISSING / 2 + 1, LITTLE_ENDIAN);
-        trader.onMessage(buffer, 0, BookMessages.ACK_LENGTH);
-        trader.onMessage(buffer, 0, BookMessages.EXECUTION_LENGTH);
-        buffer.putLong(BookMessages.TAKER_OFFSET, 1);
-        trader.onMessage(buffer, 0, BookMessages.EXECUTION_LENGTH);
-        assertFalse(trader.offer(buffer, 0, Comparison.LENGTH), "the expiry is no fill");
 
-        trader.onMessage(buffer, 0, BookMessages.EXECUTION_LENGTH);
-        assertTrue(trader.offer(buffer, 0, Comparison.LENGTH));
+        for (int place = 0; place < 3; place++)
+        {
+            assertEquals(List.of(), stamps);
+            trader.onMessage(buffer, 0, placeOfAck == place ? BookMessages.ACK_LENGTH : BookMessages.EXECUTION_LENGTH);
+        }
+
+        assertEquals(List.of(77L), stamps);
     }
 
     @Test
@@ -70,7 +79,7 @@ class TraderTest
         try (EchoSystem.Member _ = system.launchMember(settings, 1); Trader trader = (Trader)system.connect(settings))
         {
             final long startMs = System.currentTimeMillis();
-            for (long sent = 0; stamps.size() < count || 0 == trader.expiryCount() || 0 != trader.missingCount();)
+            for (long sent = 0; stamps.size() < count || 0 == trader.expiryCount();)
             {
                 buffer.putLong(0, sent, LITTLE_ENDIAN);
                 sent += sent < count && trader.offer(buffer, 0, Comparison.LENGTH) ? 1 : 0;
@@ -79,6 +88,6 @@ class TraderTest
             }
             assertTrue(System.currentTimeMillis() - startMs > OrderFlow.MIN_LIFETIME_NS / 2_000_000, "early expiry");
         }
-        assertEquals(LongStream.range(0, count).boxed().toList(), stamps);
+        assertEquals(LongStream.range(0, count).boxed().toList(), stamps.stream().sorted().toList());
     }
 }
