@@ -139,7 +139,7 @@ public final class AeronClientPort implements ClientPort
         Route route = routes.get(member.memberId());
         if (null == route || !route.member.equals(member))
         {
-            route = new Route(member, InetAddress::getByName, routeThreads);
+            route = new Route(member, InetAddress::getByName, routeThreads, Route::probe);
             routes.put(member.memberId(), route);
         }
         return route;

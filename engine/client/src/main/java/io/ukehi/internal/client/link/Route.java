@@ -38,9 +38,16 @@ final class Route
         InetAddress addressOf(String host) throws UnknownHostException;
     }
 
+    /** Finds this machine's address on the way to another one; null if there is none. */
+    interface Kernel
+    {
+        InetAddress sourceFor(InetAddress to, int port);
+    }
+
     final ClientEndpoint member;
     private final Names names;
     private final Executor threads;
+    private final Kernel kernel;
     private final Runnable lookUp = this::lookUp;
     private final String host;
     private final boolean isName;
@@ -62,11 +69,12 @@ final class Route
     /** Those that may still be open: a stream that grows has two for a while. */
     private final List<Outlet> outlets = new ArrayList<>();
 
-    Route(final ClientEndpoint member, final Names names, final Executor threads)
+    Route(final ClientEndpoint member, final Names names, final Executor threads, final Kernel kernel)
     {
         this.member = member;
         this.names = names;
         this.threads = threads;
+        this.kernel = kernel;
         final String endpoint = ChannelUri.parse(member.channel()).get(CommonContext.ENDPOINT_PARAM_NAME);
         final int colon = endpoint.lastIndexOf(':');
         host = endpoint.substring(0, colon);
@@ -80,7 +88,7 @@ final class Route
         try
         {
             final InetAddress found = find();
-            probed = null == found ? null : probe(found);
+            probed = null == found ? null : kernel.sourceFor(found, port);
             if (null == remote)
             {
                 local = probed;
@@ -141,7 +149,7 @@ final class Route
         final InetAddress to = remote;
         if (null != to)
         {
-            probed = probe(to);
+            probed = kernel.sourceFor(to, port);
         }
         return recall();
     }
@@ -220,7 +228,7 @@ final class Route
     }
 
     /** Asks the kernel which address it would send from. Sends nothing. */
-    private InetAddress probe(final InetAddress to)
+    static InetAddress probe(final InetAddress to, final int port)
     {
         try (DatagramChannel probe = DatagramChannel.open())
         {

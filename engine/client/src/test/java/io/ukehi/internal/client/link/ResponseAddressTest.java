@@ -48,7 +48,7 @@ class ResponseAddressTest
 
     private static InetAddress from(final ClientEndpoint member)
     {
-        final Route route = new Route(member, InetAddress::getByName, Runnable::run);
+        final Route route = new Route(member, InetAddress::getByName, Runnable::run, Route::probe);
         route.lookUp();
         return route.check();
     }

@@ -26,8 +26,9 @@ class RouteTest
     @AutoClose
     private final RouteThreads threads = new RouteThreads();
     private final Route route =
-        new Route(new ClientEndpoint(1, "aeron:udp?endpoint=member:9101", 100), this::find, threads);
+        new Route(new ClientEndpoint(1, "aeron:udp?endpoint=member:9101", 100), this::find, threads, Route::probe);
     private volatile String address;
+    private InetAddress local;
 
     private InetAddress find(final String host) throws UnknownHostException
     {
@@ -83,6 +84,21 @@ class RouteTest
             assertFalse(route.isKnownOnlyToDriver());
             return null != route.check();
         });
+    }
+
+    @Test
+    void shouldAskTheKernelItselfWhileTheNameServiceHangs() throws Exception
+    {
+        final Route moved = new Route(route.member, this::find, lookUp -> {}, (to, port) -> local);
+        address = "127.0.0.1";
+        local = InetAddress.getByName("127.0.0.2");
+        moved.lookUp();
+        moved.refresh();
+
+        local = InetAddress.getByName("127.0.0.3");
+        moved.refresh();
+
+        assertEquals(local, moved.recall());
     }
 
     @Test
