@@ -21,18 +21,17 @@ import static java.util.stream.Collectors.toMap;
  */
 final class DriverSigns implements AutoCloseable
 {
+    private static final int LOOKS_PER_LISTING = 5;
     /**
-     * Other programs may change the temporary files all the time. The more there are, the rarer is a listing. It is
-     * rarest for a member whose directory is known, because that member nearly always returns there.
+     * Other programs may change the temporary files all the time. So listings use up a credit, which returns at one
+     * listing in so many looks. It covers the changes of a member's stop and start, each of which counts for 2 s.
      */
-    private static final int MIN_LOOKS_PER_LISTING = 5;
-    private static final int MAX_LOOKS_PER_LISTING = 100;
-    private static final int FILES_PER_LOOK = 5;
+    private static final int PRICE_OF_LISTING = 100;
+    private static final int MAX_CREDIT = 24 * PRICE_OF_LISTING;
 
     private final int memberId;
     private final Predicate<DirectBuffer> isMember;
     private final String standard = CommonContext.getAeronDirectoryName();
-    private final boolean isKnown;
     private final DriverPlace[] fixedPlaces;
     private final Parent[] parents;
 
@@ -41,7 +40,6 @@ final class DriverSigns implements AutoCloseable
     {
         this.memberId = memberId;
         isMember = ids -> DriverCounters.hasIds(ids, search.clusterId(), search.groupId(), memberId);
-        isKnown = null != known;
         final String named = search.namedDirectory();
         fixedPlaces = (null == named ? Stream.of(standard, known) : Stream.of(named)).filter(Objects::nonNull)
             .distinct().map(name -> new DriverPlace(name, null != named || name.equals(known), isMember))
@@ -88,6 +86,7 @@ final class DriverSigns implements AutoCloseable
         private final DirectoryStamp stamp;
         private DriverPlace[] places = {};
         private int looksUntilListing;
+        private int credit = MAX_CREDIT;
 
         Parent(final String path)
         {
@@ -98,7 +97,9 @@ final class DriverSigns implements AutoCloseable
         boolean hasChanged()
         {
             looksUntilListing = Math.max(0, looksUntilListing - 1);
-            final boolean isMemberGone = 0 == looksUntilListing && stamp.mayHaveChanged() && list();
+            credit = Math.min(MAX_CREDIT, credit + 1);
+            final boolean isMemberGone =
+                0 == looksUntilListing && credit >= PRICE_OF_LISTING && stamp.mayHaveChanged() && list();
             return DriverSigns.hasChanged(places) || isMemberGone;
         }
 
@@ -106,8 +107,8 @@ final class DriverSigns implements AutoCloseable
         private boolean list()
         {
             final String[] children = MemberDriver.childrenOf(path);
-            looksUntilListing = isKnown ? MAX_LOOKS_PER_LISTING :
-                Math.clamp(children.length / FILES_PER_LOOK, MIN_LOOKS_PER_LISTING, MAX_LOOKS_PER_LISTING);
+            looksUntilListing = LOOKS_PER_LISTING;
+            credit -= PRICE_OF_LISTING;
             final Map<String, DriverPlace> former =
                 Stream.of(places).collect(toMap(place -> place.name, place -> place));
             places = MemberDriver.findAmong(path, children, standard, memberId).stream()

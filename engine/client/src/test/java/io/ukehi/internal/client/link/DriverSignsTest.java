@@ -13,6 +13,7 @@ import io.ukehi.internal.shm.MemberDriver;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -61,6 +62,20 @@ class DriverSignsTest
                 assertFalse(seesChange(signs));
                 addMember(driver, clusterId);
                 assertTrue(seesChange(signs));
+            }
+        }
+    }
+
+    @Test
+    void shouldNoticeSoonThatAKnownMemberHasAnotherDirectory()
+    {
+        try (DriverSigns signs = new DriverSigns(new DriverSearch(null, clusterId, 0), MEMBER_ID, name + ".1"))
+        {
+            signs.hasChanged();
+            try (MediaDriver driver = launch())
+            {
+                addMember(driver, clusterId);
+                assertTrue(IntStream.range(0, 5).anyMatch(look -> signs.hasChanged()));
             }
         }
     }
