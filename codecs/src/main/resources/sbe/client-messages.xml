@@ -448,7 +448,7 @@
         <field name="ordinal" id="9" type="int32" description="The number of commands and events of this entry that come before"/>
         <field name="kind" id="10" type="uint8" description="0 for a command; the class LogEvent has the others"/>
         <field name="isLast" id="11" type="Flag" description="No command or event of this entry follows"/>
-        <field name="reserved" id="12" type="uint16" description="0"/>
+        <field name="entryRules" id="12" type="uint16" description="The flags of the class EntryRules; 0 unless the subscriber is a mirror"/>
     </sbe:message>
 
     <sbe:message name="PushRecord" id="43" description="One message within a StreamData of the source PUSH; never sent by itself. The message's bytes follow, and zeros up to a multiple of 8 bytes">

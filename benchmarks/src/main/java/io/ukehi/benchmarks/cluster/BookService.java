@@ -9,19 +9,16 @@ import io.aeron.cluster.codecs.CloseReason;
 import io.aeron.cluster.service.ClientSession;
 import io.aeron.cluster.service.Cluster;
 import io.aeron.logbuffer.Header;
-import io.ukehi.benchmarks.book.BookMessages;
 import io.ukehi.benchmarks.book.MatchingEngine;
 import io.ukehi.benchmarks.book.OrderFlow;
+import io.ukehi.internal.mirror.PlainReply;
 import io.ukehi.statemachine.CommandHeader;
-import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.Services;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
-import org.agrona.MutableDirectBuffer;
 import org.agrona.collections.LongArrayList;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The {@link MatchingEngine} as a service of Aeron Cluster, which has no topics, so each session gets the market. The
@@ -30,7 +27,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * The consensus module reads only 25 requests for timers in a cycle, and no setting changes that. So the service keeps
  * the book's timers itself, and the times of the commands fire them. One timer of the cluster covers the pauses.
  */
-final class BookService extends AeronClusterSystem.EchoService implements Services, CommandHeader, Reply
+final class BookService extends AeronClusterSystem.EchoService implements Services, CommandHeader
 {
     static final String TITLE = Systems.REFERENCE + "-book";
 
@@ -41,12 +38,11 @@ final class BookService extends AeronClusterSystem.EchoService implements Servic
     private final LongArrayList[] timers =
         Stream.generate(LongArrayList::new).limit(SLOTS).toArray(LongArrayList[]::new);
     private final MatchingEngine book = new MatchingEngine();
-    private final UnsafeBuffer ack = new UnsafeBuffer(new byte[BookMessages.ACK_LENGTH]);
+    private final PlainReply ack = new PlainReply();
     private final List<ClientSession> sessions = new ArrayList<>();
     private Cluster cluster;
     private long firedMs;
     private long sessionId;
-    private int ackLength;
 
     @Override
     public void onStart(final Cluster newCluster, final Image snapshotImage)
@@ -79,9 +75,8 @@ final class BookService extends AeronClusterSystem.EchoService implements Servic
     {
         fireTimers(timestamp);
         sessionId = session.id();
-        ackLength = 0;
-        book.onCommand(this, buffer, offset, length, this);
-        send(session, ack, 0, ackLength);
+        book.onCommand(this, buffer, offset, length, ack.clear());
+        send(session, ack.buffer(0), 0, ack.length());
     }
 
     @Override
@@ -189,23 +184,5 @@ final class BookService extends AeronClusterSystem.EchoService implements Servic
     public long correlationId()
     {
         return 0;
-    }
-
-    @Override
-    public MutableDirectBuffer buffer(final int capacity)
-    {
-        return ack;
-    }
-
-    @Override
-    public void length(final int length)
-    {
-        ackLength = length;
-    }
-
-    @Override
-    public int length()
-    {
-        return ackLength;
     }
 }

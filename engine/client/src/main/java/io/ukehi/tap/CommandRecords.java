@@ -3,6 +3,7 @@ package io.ukehi.tap;
 import io.ukehi.codecs.client.LogRecordDecoder;
 import io.ukehi.internal.mirror.LogEvent;
 import io.ukehi.internal.mirror.SessionNames;
+import io.ukehi.internal.observe.EntryRules;
 import io.ukehi.statemachine.Callback;
 import io.ukehi.statemachine.ClientIdentity;
 import io.ukehi.statemachine.CommandHeader;
@@ -91,13 +92,22 @@ final class CommandRecords implements CommandHeader
     /** Makes the call of the current record. */
     void tell(final LogListener listener)
     {
-        if (LogEvent.COMMAND == record.kind())
+        final int rules = record.entryRules();
+        EntryRules.enter(rules, term());
+        try
         {
-            listener.onCommand(this, data, bodyOffset(), record.length());
+            if (LogEvent.COMMAND == record.kind())
+            {
+                listener.onCommand(this, data, bodyOffset(), record.length());
+            }
+            else if (LogEvent.LOG_RULES != record.kind() && listener instanceof final MirrorListener mirror)
+            {
+                tellEvent(mirror, record.kind(), record.sequence());
+            }
         }
-        else if (listener instanceof final MirrorListener mirror)
+        finally
         {
-            tellEvent(mirror, record.kind(), record.sequence());
+            EntryRules.leave(rules);
         }
     }
 

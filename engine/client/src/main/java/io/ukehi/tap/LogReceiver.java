@@ -111,14 +111,13 @@ final class LogReceiver
         {
             throw new IllegalArgumentException(position() + " lies within an entry: poll with a MirrorListener");
         }
-        if (to instanceof final MachineFeed feed && !feed.isBegun)
+        if (to instanceof final MachineFeed feed && !isSnapshotDue)
         {
-            if (!isSnapshotDue && (1 != nextIndex || calls() > 0))
-            {
-                throw new IllegalArgumentException("a new copy of the state machine would lack all commands before " +
-                    position() + ": subscribe from index 1, and keep one listener for all polls");
-            }
-            feed.isBegun = true;
+            feed.checkAt(nextIndex, calls());
+        }
+        if (null == to && listener instanceof final MachineFeed feed)
+        {
+            feed.onPolled(isSnapshotDue ? MachineFeed.NOWHERE : nextIndex, calls());
         }
         listener = to;
     }
@@ -296,6 +295,10 @@ final class LogReceiver
                 }
                 catch (final Throwable ex)
                 {
+                    if (listener instanceof final MachineFeed feed)
+                    {
+                        feed.onThrown(ex);
+                    }
                     fail(ex);
                     return;
                 }
@@ -337,18 +340,16 @@ final class LogReceiver
     private final class SnapshotHandler implements StreamReceiver.Handler
     {
         private long stateLimit;
-        /** A snapshot that was begun may have had a higher version than the next one. */
-        private boolean hasToldVersion;
 
         @Override
         public void onData(final long position, final DirectBuffer buffer, final int offset, final int length)
         {
             try
             {
-                final int first = isMirror && null == loader && !isClosed ? readTerms(buffer, offset) : offset;
+                final boolean hasTerms = isMirror && null == loader;
                 if (begin(position))
                 {
-                    load(buffer, first, offset + length);
+                    load(buffer, hasTerms ? readTerms(buffer, offset) : offset, offset + length);
                 }
             }
             catch (final Throwable ex)
@@ -362,13 +363,7 @@ final class LogReceiver
         {
             final int version = buffer.getInt(offset + Integer.BYTES, ByteOrder.LITTLE_ENDIAN);
             stateLimit = buffer.getLong(offset + 2 * Integer.BYTES, ByteOrder.LITTLE_ENDIAN);
-            if (version > 0 || hasToldVersion)
-            {
-                hasToldVersion = true;
-                // The commands before the snapshot may have a lower version.
-                isSnapshotDue = true;
-                ((MirrorListener)listener).onRulesVersion(version);
-            }
+            ((MirrorListener)listener).onRulesVersion(version);
             return offset + 2 * Integer.BYTES + Long.BYTES;
         }
 

@@ -1,25 +1,32 @@
 package io.ukehi.tap;
 
+import io.ukehi.internal.mirror.PlainReply;
 import io.ukehi.internal.observe.Unsent;
 import io.ukehi.statemachine.Callback;
 import io.ukehi.statemachine.CommandHeader;
-import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.Services;
 import io.ukehi.statemachine.SessionEnd;
 import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.statemachine.StateMachine;
 import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
-import org.agrona.MutableDirectBuffer;
 
 /** Passes each call on to a copy of the state machine: see {@link MirrorListener#feeding}. */
-final class MachineFeed implements MirrorListener
+final class MachineFeed implements MirrorListener, SnapshotLoader
 {
-    private final StateMachine machine;
-    private final Reply reply = new UnsentReply();
+    /** The index of a copy that has a part of a snapshot. */
+    static final long NOWHERE = -1;
 
-    /** Whether a subscriber has polled with this listener. Until then the machine is empty. */
-    boolean isBegun;
+    private final StateMachine machine;
+    private final PlainReply reply = new PlainReply();
+    /** The entry that the copy needs next, and the calls that it has got of that entry. */
+    private long nextIndex = 1;
+    private int callCount;
+    private int version;
+    /** Whether a snapshot has begun whose version is not known yet. */
+    private boolean isLoadDue;
+    private SnapshotLoader loader;
+    /** What the copy has thrown; null while it is sound. */
+    private Throwable failure;
 
     MachineFeed(final StateMachine machine)
     {
@@ -27,11 +34,37 @@ final class MachineFeed implements MirrorListener
         machine.onStart(new IdleServices());
     }
 
+    /** Throws unless the copy can go on at a subscriber's position. */
+    void checkAt(final long index, final int calls)
+    {
+        if (null != failure)
+        {
+            throw new IllegalStateException("the copy of the state machine has thrown, and may contain a part of " +
+                "that call: feed a new copy from index 1", failure);
+        }
+        if (index != nextIndex || calls != callCount)
+        {
+            throw new IllegalArgumentException("the subscriber is at index " + index + ", so the copy of the state " +
+                "machine would miss calls or get them twice: feed a new copy from index 1, or a used one from the " +
+                "position() of its last subscriber, and keep one listener for all polls");
+        }
+    }
+
+    void onPolled(final long index, final int calls)
+    {
+        nextIndex = index;
+        callCount = calls;
+    }
+
+    void onThrown(final Throwable thrown)
+    {
+        failure = thrown;
+    }
+
     @Override
     public void onCommand(final CommandHeader header, final DirectBuffer buffer, final int offset, final int length)
     {
-        reply.length(0);
-        machine.onCommand(header, buffer, offset, length, reply);
+        machine.onCommand(header, buffer, offset, length, reply.clear());
     }
 
     @Override
@@ -55,18 +88,31 @@ final class MachineFeed implements MirrorListener
     @Override
     public void onNewTerm(final CommandHeader header)
     {
+        // Nobody announces version 0.
+        checkKnown(version);
         machine.onNewTerm(header);
     }
 
     @Override
-    public void onRulesVersion(final int version)
+    public void onRulesVersion(final int newVersion)
     {
-        if (version > machine.rulesVersion())
+        checkKnown(newVersion);
+        if (newVersion != version)
         {
-            throw new IllegalStateException("the cluster uses state machine version " + version + ", but this copy " +
-                "knows only up to " + machine.rulesVersion() + ": run the members' build");
+            machine.onRulesVersion(newVersion);
+            version = newVersion;
         }
-        machine.onRulesVersion(version);
+        loader = isLoadDue ? machine.onLoadSnapshot() : null;
+        isLoadDue = false;
+    }
+
+    private void checkKnown(final int used)
+    {
+        if (used < machine.lowestRulesVersion() || used > machine.rulesVersion())
+        {
+            throw new IllegalStateException("the log has state machine version " + used + ", but this copy knows " +
+                "only " + machine.lowestRulesVersion() + " to " + machine.rulesVersion() + ": run a build that has it");
+        }
     }
 
     @Override
@@ -87,10 +133,25 @@ final class MachineFeed implements MirrorListener
         machine.onSkipped(header, callback, id);
     }
 
+    /** A state machine learns the version first, so it begins to load only in {@link #onRulesVersion}. */
     @Override
     public SnapshotLoader onSnapshot(final long wantedIndex, final long snapshotIndex)
     {
-        return machine.onLoadSnapshot();
+        isLoadDue = true;
+        return this;
+    }
+
+    @Override
+    public void onRecord(final DirectBuffer buffer, final int offset, final int length)
+    {
+        loader.onRecord(buffer, offset, length);
+    }
+
+    @Override
+    public void onEnd()
+    {
+        loader.onEnd();
+        loader = null;
     }
 
     /** The members fire the timers, send the messages and close the sessions. */
@@ -130,31 +191,6 @@ final class MachineFeed implements MirrorListener
         public boolean close(final long sessionId)
         {
             return true;
-        }
-    }
-
-    private static final class UnsentReply implements Reply
-    {
-        private final ExpandableArrayBuffer bytes = new ExpandableArrayBuffer();
-        private int length;
-
-        @Override
-        public MutableDirectBuffer buffer(final int capacity)
-        {
-            bytes.checkLimit(capacity);
-            return bytes;
-        }
-
-        @Override
-        public void length(final int newLength)
-        {
-            length = newLength;
-        }
-
-        @Override
-        public int length()
-        {
-            return length;
         }
     }
 }

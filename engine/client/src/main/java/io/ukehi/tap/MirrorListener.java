@@ -24,10 +24,12 @@ public interface MirrorListener extends LogListener
      * Starts a copy of the members' state machine, and returns a listener that passes each call and snapshot on to it.
      * Subscribe from index 1, and call {@link StateMachine#onStop()} when you are done.
      * <p>
-     * The copy's replies are dropped. Its {@link io.ukehi.statemachine.Services} do nothing, and return 0 or true. So
-     * it has the members' digest unless its state depends on these results. A machine with tables computes them itself.
-     * It differs only if the members have refused a timer at their limit, or have let its unique ids jump after a
-     * restore or a recovery of the quorum.
+     * The copy's replies are dropped. Its {@link io.ukehi.statemachine.Services} do nothing, so it has the members'
+     * digest unless its state depends on their results. A machine with tables computes these itself, and differs only
+     * if the members have refused a timer at their limit.
+     * <p>
+     * A poll throws {@link IllegalArgumentException} if the copy would miss calls or get them twice. Once the copy has
+     * thrown for a command or an event, each poll throws {@link IllegalStateException}.
      *
      * @param copy a new object of the members' build. Only the thread that polls may use it.
      */
@@ -56,7 +58,7 @@ public interface MirrorListener extends LogListener
     {
     }
 
-    /** As {@link StateMachine#onRulesVersion}. Also called before {@link #onSnapshot}, unless the version is 0. */
+    /** As {@link StateMachine#onRulesVersion}. Also called before the first record of a snapshot. */
     default void onRulesVersion(final int version)
     {
     }

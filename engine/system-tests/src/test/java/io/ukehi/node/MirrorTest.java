@@ -9,6 +9,10 @@ import io.ukehi.Await;
 import io.ukehi.client.AsyncClient;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
+import io.ukehi.internal.cli.offline.QuorumRecovery;
+import io.ukehi.internal.inspect.WalReader;
+import io.ukehi.internal.statemachine.ForwardingServices;
+import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.push.Position;
 import io.ukehi.statemachine.Callback;
 import io.ukehi.statemachine.CommandHeader;
@@ -30,7 +34,6 @@ import io.ukehi.typed.TypedClient;
 import io.ukehi.typed.TypedMachine;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,7 +45,6 @@ import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -70,6 +72,10 @@ class MirrorTest
     private final Copy copy = new Copy(new Book());
     private final MirrorListener feed = MirrorListener.feeding(copy);
     private LogSubscriber subscriber;
+    private Desk membersDesk;
+    private volatile long membersDigest;
+    private int placedCount;
+    private long incarnation;
 
     /** Its digest covers each call with all arguments, and their order. */
     private static final class Book implements StateMachine
@@ -394,46 +400,95 @@ class MirrorTest
     @Test
     void shouldFeedATypedMachineFromTheLogAndFromASnapshot() throws Exception
     {
-        final AtomicLong digest = new AtomicLong();
         try (TestCluster cluster = new TestCluster(directory, 1))
         {
-            final Desk first = new Desk();
-            cluster.settings(context -> context.stateMachine(first).snapshotEntries(0)).start().awaitLeader();
-            try (AsyncClient gateway = AsyncClient.connect(context(cluster).sender("gateway")))
-            {
-                final TypedClient<Long, Long, Long> desk = new TypedClient<>(gateway, first.codecs());
-                desk.submit(50L).join();
-                assertThrows(CompletionException.class, () -> desk.submit(0L).join());
-                desk.submit(20L).join();
-            }
-            Await.await(() -> 2 == first.expiredCount);
+            cluster.settings(this::withDesk).start();
+            placeOrders(cluster);
             final File note = stopAfterSnapshot(cluster);
-            cluster.settings(context -> context.snapshotEntries(0).stateMachine(new ForwardingStateMachine(new Desk())
-            {
-                @Override
-                public long stateDigest()
-                {
-                    digest.set(super.stateDigest());
-                    return digest.get();
-                }
-            }));
-            for (final int firedCount : new int[]{2, 0})
-            {
-                cluster.start(1);
-                cluster.awaitLeader();
-                final Desk desk = new Desk();
-                final MirrorListener ofDesk = MirrorListener.feeding(desk);
-                try (LogSubscriber mirror = LogSubscriber.from(context(cluster), 1))
-                {
-                    Await.await(() -> !mirror.poll(ofDesk, Duration.ofMillis(10)) && mirror.nextIndex() > 1 &&
-                        digest.get() == desk.stateDigest());
-                }
-                assertEquals(firedCount, desk.expiredCount);
-                desk.onStop();
-                cluster.stop(1);
-                Files.deleteIfExists(note.toPath());
-            }
+            cluster.start(1);
+            assertEquals(2, awaitDesk(cluster).expiredCount);
+
+            cluster.stop(1);
+            assertTrue(note.delete());
+            cluster.start(1);
+            assertEquals(0, awaitDesk(cluster).expiredCount);
         }
+    }
+
+    @Test
+    void shouldLetTheUniqueIdsOfACopyJumpAtARecoveryOfTheQuorum() throws Exception
+    {
+        try (TestCluster cluster = new TestCluster(directory, 1))
+        {
+            cluster.settings(this::withDesk).start();
+            final long before = placeOrders(cluster);
+            cluster.stop(1);
+            final Path data = directory.resolve("node-1");
+            try (FileStorage storage = FileStorage.open(data))
+            {
+                incarnation = QuorumRecovery.recover(
+                    data, storage, WalReader.inspect(storage).identity()).incarnation();
+            }
+            cluster.start(1);
+
+            assertTrue(placeOrders(cluster) > before + 1_000_000);
+            assertEquals(4, awaitDesk(cluster).expiredCount);
+        }
+    }
+
+    private NodeContext withDesk(final NodeContext context)
+    {
+        membersDesk = new Desk();
+        context.clusterIncarnation(incarnation).snapshotEntries(0);
+        return context.stateMachine(new ForwardingStateMachine(membersDesk)
+        {
+            @Override
+            public long stateDigest()
+            {
+                final long digest = super.stateDigest();
+                membersDigest = digest;
+                return digest;
+            }
+        });
+    }
+
+    /** Waits until two orders have expired, and returns the id of the last one. */
+    private long placeOrders(final TestCluster cluster)
+    {
+        cluster.awaitSomeLeader();
+        final long id;
+        try (AsyncClient gateway = AsyncClient.connect(context(cluster).sender("gateway")))
+        {
+            final TypedClient<Long, Long, Long> desk = new TypedClient<>(gateway, membersDesk.codecs());
+            desk.submit(50L).join();
+            assertThrows(CompletionException.class, () -> desk.submit(0L).join());
+            id = desk.submit(20L).join().value();
+        }
+        placedCount += 2;
+        Await.await(() -> placedCount == membersDesk.expiredCount);
+        return id;
+    }
+
+    /** Feeds a new copy, in a wrapper with services of its own, until it has the member's digest. */
+    private Desk awaitDesk(final TestCluster cluster)
+    {
+        final long index = cluster.awaitSomeLeader().counter(NodeCounters.Kind.APPLIED_INDEX);
+        final Desk desk = new Desk();
+        final MirrorListener ofDesk = MirrorListener.feeding(new ForwardingStateMachine(desk)
+        {
+            @Override
+            public void onStart(final Services services)
+            {
+                super.onStart(new ForwardingServices(services));
+            }
+        });
+        try (LogSubscriber mirror = LogSubscriber.from(context(cluster), 1))
+        {
+            Await.await(() -> !mirror.poll(ofDesk, Duration.ofMillis(10)) && mirror.nextIndex() > Math.max(1, index) &&
+                membersDigest == desk.stateDigest());
+        }
+        desk.onStop();
+        return desk;
     }
 
     @Test

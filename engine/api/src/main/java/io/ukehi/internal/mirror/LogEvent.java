@@ -22,6 +22,8 @@ public final class LogEvent
 
     /** No call: the {@link SessionNames} for the commands of a session that follow. */
     public static final int NAMES = 10;
+    /** No call: from here on, entries have other {@code EntryRules}. Each record names those of its own entry. */
+    public static final int LOG_RULES = 11;
 
     /** Added to the kind of a call that has failed or was passed over, so that {@code onSkipped} takes its place. */
     public static final int SKIPPED = 16;

@@ -1,6 +1,6 @@
 package io.ukehi.internal.raft;
 
-import io.ukehi.internal.observe.RestoreCount;
+import io.ukehi.internal.observe.EntryRules;
 
 /**
  * What the number of a term says about a cluster's history.
@@ -15,7 +15,7 @@ import io.ukehi.internal.observe.RestoreCount;
 public final class Terms
 {
     /** The least skip after a term that is not timed. Releases up to 0.6.0 always skip exactly so many terms. */
-    public static final long SKIPPED = 1 << 20;
+    public static final long SKIPPED = EntryRules.COUNTED_SKIP;
 
     /** A second in 2024. Earlier releases would need 128 restores in a row to get here. */
     public static final long FIRST_TIMED = 1 << 27;
@@ -44,7 +44,7 @@ public final class Terms
     /** The least number of terms that a procedure skips. After a timed term, a long skip would overtake the clock. */
     public static long skipAfter(final long term)
     {
-        return isTimed(term) ? RestoreCount.TIMED_SKIP : SKIPPED;
+        return isTimed(term) ? EntryRules.TIMED_SKIP : SKIPPED;
     }
 
     /**

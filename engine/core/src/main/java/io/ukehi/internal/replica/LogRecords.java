@@ -6,6 +6,7 @@ import io.ukehi.internal.mirror.LogEvent;
 import io.ukehi.internal.protocol.EntryType;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.statemachine.CommandLayout;
+import io.ukehi.internal.statemachine.EngineServices;
 import io.ukehi.internal.statemachine.EventJournal;
 import io.ukehi.internal.statemachine.Sessions;
 import io.ukehi.internal.statemachine.UnappliedCommands;
@@ -197,7 +198,7 @@ final class LogRecords
             .ordinal(ordinal)
             .kind((short)kind)
             .isLast((short)(isLast ? 1 : 0))
-            .reserved(0);
+            .entryRules(null == events ? 0 : EngineServices.rulesOf(run, events.logRules()));
         return at + LogRecordEncoder.BLOCK_LENGTH;
     }
 

@@ -27,6 +27,7 @@ public final class Streams
     /** Bytes that one subscription sends in a cycle before the next one has its turn, and all of them together. */
     private static final int TURN_LENGTH = 2 * StreamSubscription.MAX_LENGTH;
     private static final int CYCLE_LENGTH = 4 * StreamSubscription.MAX_LENGTH;
+    private static final int ENTRIES_PER_TURN = 1024;
 
     /** A client asks once a second. After so long a silence its subscription may have to make room for a new one. */
     private static final long ABANDONED_NS = 5_000_000_000L;
@@ -39,6 +40,7 @@ public final class Streams
     private final LongHashSet slowClients = new LongHashSet();
     /** The clients that were told to turn to another member; null unless the node is about to stop. */
     private LongHashSet dismissed;
+    private long streamedIndex;
     private long cycleNs;
     private int turn;
     private boolean isHeldUp;
@@ -209,7 +211,27 @@ public final class Streams
         removeIf(subscription -> subscription.clientId == clientId);
     }
 
-    /** Sends what the sources have. Returns work done. */
+    /**
+     * Sends what the sources have. A cycle that has applied many entries has as much more for the subscribers, so they
+     * get further turns. Returns work done.
+     */
+    public int doWork(final long appliedIndex, final long nowNs)
+    {
+        long left = Math.min(appliedIndex - streamedIndex, ReplicaLimits.APPLY_LIMIT_DEFAULT);
+        streamedIndex = appliedIndex;
+        int workCount = 0;
+        int ofTurn;
+        do
+        {
+            ofTurn = doWork(nowNs);
+            workCount += ofTurn;
+            left -= ENTRIES_PER_TURN;
+        }
+        while (ofTurn > 0 && left > 0);
+        return workCount;
+    }
+
+    /** Gives each subscription one turn. Returns work done. */
     public int doWork(final long nowNs)
     {
         isHeldUp = false;

@@ -1,6 +1,8 @@
 package io.ukehi.internal.statemachine;
 
+import io.ukehi.internal.legacy.LogRules;
 import io.ukehi.internal.mirror.LogEvent;
+import io.ukehi.internal.observe.EntryRules;
 import io.ukehi.internal.protocol.EntryType;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.EntryCursor;
@@ -58,6 +60,10 @@ public final class AppliedLimits
             keys.onFirstTerms(entry.term(), entry.clusterTimeNs());
         }
         final boolean isRaised = agreed.rulesVersion() > state.header.rulesVersion;
+        if (entryRulesOf(agreed) != state.services.logRules)
+        {
+            state.record(LogEvent.LOG_RULES, entryRulesOf(agreed));
+        }
         if (agreed.rulesVersion() != state.header.rulesVersion)
         {
             state.record(LogEvent.RULES_VERSION, agreed.rulesVersion());
@@ -141,13 +147,18 @@ public final class AppliedLimits
         }
     }
 
+    private static int entryRulesOf(final Configuration agreed)
+    {
+        final LogRules rules = agreed.logRules();
+        return (rules.hasIdJumps() ? EntryRules.ID_JUMPS : 0) | (rules.hasTimedTerms() ? EntryRules.TIMED_TERM : 0) |
+            (rules.retriesTimers() ? 0 : EntryRules.OLD_TIMER);
+    }
+
     /** Limits timers, kept replies and keys, and tells the state machine its limit in bytes if that has changed. */
     public void applyLimits(final Configuration agreed)
     {
         state.agreed = agreed;
-        state.services.isCountingRestores = agreed.logRules().hasIdJumps();
-        state.services.hasTimedTerms = agreed.logRules().hasTimedTerms();
-        state.services.retriesTimers = agreed.logRules().retriesTimers();
+        state.services.logRules = entryRulesOf(agreed);
         timers.limit(agreed.timerLimit());
         replies.agree(agreed.replyLimit());
         keys.agree(agreed.keys());

@@ -5,6 +5,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import io.ukehi.internal.assertion.CoverageMark;
 import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.mirror.LogEvent;
+import io.ukehi.internal.observe.EntryRules;
 import java.nio.ByteBuffer;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
@@ -18,7 +19,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>
  * The journal is a ring of blocks, so that a reader finds an index by a binary search:
  * <pre>
- *   block   | index of its first event (8) | state machine version before it (4) | bytes used (4) | events |
+ *   block   | index of first event (8) | state machine version (4) and log rules (2) before it | used (2) | events |
  *   event   | kind and flags (1) | step of the index, if NEW_INDEX is set | step of the id, in zigzag |
  * </pre>
  * A step is the difference to the block's previous event, in groups of 7 bits with the lowest first. So a timer takes
@@ -37,7 +38,8 @@ public final class EventJournal
 
     private static final int BLOCK_LENGTH = 2048;
     private static final int VERSION_OFFSET = 8;
-    private static final int USED_OFFSET = 12;
+    private static final int RULES_OFFSET = 12;
+    private static final int USED_OFFSET = 14;
     private static final int HEAD_LENGTH = 16;
     private static final int MAX_EVENT_LENGTH = 21;
 
@@ -54,14 +56,16 @@ public final class EventJournal
     private long lastIndex;
     private long lastId;
     private int version;
+    private int rules = EntryRules.OLD_TIMER;
     private long completeFrom = 1;
 
     /** The state was replaced: nothing is known of entries before this one. */
-    void reset(final long fromIndex, final int rulesVersion, final Sessions sessions)
+    void reset(final long fromIndex, final int rulesVersion, final int logRules, final Sessions sessions)
     {
         firstBlock = endBlock;
         lastIndex = 0;
         version = rulesVersion;
+        rules = logRules;
         completeFrom = fromIndex;
         names.reset(sessions);
     }
@@ -83,10 +87,11 @@ public final class EventJournal
         ring.putByte(at++, (byte)(kind | (isAfterCommand ? AFTER_COMMAND : 0) | (index > lastIndex ? NEW_INDEX : 0)));
         at = index > lastIndex ? putStep(at, index - lastIndex) : at;
         at = putStep(at, id - lastId << 1 ^ id - lastId >> 63);
-        ring.putInt(block + USED_OFFSET, at - block, LITTLE_ENDIAN);
+        ring.putShort(block + USED_OFFSET, (short)(at - block), LITTLE_ENDIAN);
         lastIndex = index;
         lastId = id;
         version = LogEvent.RULES_VERSION == kind ? (int)id : version;
+        rules = LogEvent.LOG_RULES == kind ? (int)id : rules;
     }
 
     private int putStep(final int offset, final long step)
@@ -119,7 +124,8 @@ public final class EventJournal
         final int block = offsetOf(endBlock++);
         ring.putLong(block, index, LITTLE_ENDIAN);
         ring.putInt(block + VERSION_OFFSET, version, LITTLE_ENDIAN);
-        ring.putInt(block + USED_OFFSET, HEAD_LENGTH, LITTLE_ENDIAN);
+        ring.putShort(block + RULES_OFFSET, (short)rules, LITTLE_ENDIAN);
+        ring.putShort(block + USED_OFFSET, (short)HEAD_LENGTH, LITTLE_ENDIAN);
         lastIndex = index;
         lastId = 0;
     }
@@ -149,7 +155,7 @@ public final class EventJournal
 
     private int usedOf(final long block)
     {
-        return ring.getInt(offsetOf(block) + USED_OFFSET, LITTLE_ENDIAN);
+        return ring.getShort(offsetOf(block) + USED_OFFSET, LITTLE_ENDIAN);
     }
 
     /** The first block that begins with this entry or a later one; {@link #endBlock} if none does. */
@@ -267,7 +273,7 @@ public final class EventJournal
             lastIndex = cursor.index;
             lastId = cursor.id;
         }
-        ring.putInt(offsetOf(endBlock - 1) + USED_OFFSET, used, LITTLE_ENDIAN);
+        ring.putShort(offsetOf(endBlock - 1) + USED_OFFSET, (short)used, LITTLE_ENDIAN);
     }
 
     /** Steps through the events. It must seek again after the journal has changed. */
@@ -281,6 +287,7 @@ public final class EventJournal
         private long id;
         private int tag;
         private int rulesVersion;
+        private int logRules;
 
         /** Moves to the first event of this entry or a later one. The index is not below {@link #completeFrom()}. */
         public void seek(final long fromIndex)
@@ -289,6 +296,7 @@ public final class EventJournal
             {
                 index = Long.MAX_VALUE;
                 rulesVersion = version;
+                logRules = rules;
                 return;
             }
             enter(Math.max(firstBlock, firstBlockFrom(fromIndex) - 1));
@@ -326,9 +334,16 @@ public final class EventJournal
             return rulesVersion;
         }
 
+        /** As {@link #rulesVersion()}, for the {@link EntryRules} that entries may have. */
+        public int logRules()
+        {
+            return logRules;
+        }
+
         public void next()
         {
             rulesVersion = LogEvent.RULES_VERSION == kind() ? (int)id : rulesVersion;
+            logRules = LogEvent.LOG_RULES == kind() ? (int)id : logRules;
             if (used < usedOf(block))
             {
                 read();
@@ -350,6 +365,7 @@ public final class EventJournal
             index = indexOf(block);
             id = 0;
             rulesVersion = ring.getInt(offsetOf(block) + VERSION_OFFSET, LITTLE_ENDIAN);
+            logRules = ring.getShort(offsetOf(block) + RULES_OFFSET, LITTLE_ENDIAN);
             read();
         }
 

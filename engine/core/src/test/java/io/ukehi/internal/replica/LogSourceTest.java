@@ -8,10 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ukehi.codecs.client.LogRecordDecoder;
 import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StreamCode;
+import io.ukehi.codecs.entry.TimerEntryEncoder;
 import io.ukehi.fencing.FencingToken;
 import io.ukehi.internal.bounded.BufferPool;
+import io.ukehi.internal.legacy.LogRules;
 import io.ukehi.internal.mirror.LogEvent;
+import io.ukehi.internal.observe.EntryRules;
 import io.ukehi.internal.protocol.EntryType;
+import io.ukehi.internal.raft.Configuration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -31,6 +35,7 @@ class LogSourceTest extends ReplicaHarness implements StreamSink
 
     private final List<Timer> timers = new ArrayList<>();
     private final List<String> commands = new ArrayList<>();
+    private final List<Integer> timerRules = new ArrayList<>();
     private final List<String> codes = new ArrayList<>();
     private final LogRecordDecoder record = new LogRecordDecoder();
     private Streams streams;
@@ -59,6 +64,7 @@ class LogSourceTest extends ReplicaHarness implements StreamSink
             final int dataOffset = at + LogRecordDecoder.BLOCK_LENGTH;
             if (LogEvent.TIMER == record.kind())
             {
+                timerRules.add(record.entryRules());
                 timers.add(new Timer(record.index(), record.ordinal(), record.sequence(), 0 != record.isLast()));
             }
             else if (LogEvent.COMMAND == record.kind())
@@ -111,6 +117,29 @@ class LogSourceTest extends ReplicaHarness implements StreamSink
         send();
         assertEquals(List.of("2 1 a", "3 2 b"), commands);
         assertEquals(4, position);
+    }
+
+    @Test
+    void shouldGiveASubscriberFurtherTurnsOnlyInACycleThatHasAppliedManyEntries()
+    {
+        start(1, 0);
+        lead(1);
+        subscribe(0);
+        streams.doWork(replica.appliedIndex(), nowNs);
+        final int count = 8000;
+        for (int i = 1; i <= count; i++)
+        {
+            propose(i, "a");
+            cycle();
+        }
+        cycle();
+
+        streams.doWork(replica.appliedIndex(), nowNs);
+        final int ofLongCycle = commands.size();
+        streams.doWork(replica.appliedIndex(), nowNs);
+        final int ofShortCycle = commands.size() - ofLongCycle;
+
+        assertTrue(ofShortCycle > 0 && ofLongCycle > 4 * ofShortCycle, ofLongCycle + ", then " + ofShortCycle);
     }
 
     @Test
@@ -224,6 +253,32 @@ class LogSourceTest extends ReplicaHarness implements StreamSink
         mirror(3, index, 123, 1_000_000);
         send();
         assertEquals(all.subList(123, 500), timers);
+    }
+
+    @Test
+    void shouldTellAMirrorWhichTimersHaveTheRuleOfAnOldLog()
+    {
+        machine.timerCount = 1;
+        write(log, 1, 1, "old");
+        final UnsafeBuffer entry = new UnsafeBuffer(new byte[TimerEntryEncoder.BLOCK_LENGTH]);
+        new TimerEntryEncoder().wrap(entry, 0).timerLimit(100);
+        log.append(EntryType.TIMER, 1, FencingToken.of(1, 2), 0, entry, 0, entry.capacity());
+        final UnsafeBuffer upgrade =
+            new UnsafeBuffer(Configuration.ofVoters(1).withProtocol(LogRules.PRESENT).toBytes());
+        log.append(EntryType.CONFIGURATION, 1, FencingToken.of(1, 3), 0, upgrade, 0, upgrade.capacity());
+        hardState.store(1, 0);
+        start(1, 3);
+        lead(1);
+        propose(2, "new");
+        for (int i = 0; i < 10; i++)
+        {
+            cycle();
+        }
+        subscribe(0);
+        mirror(2, 1, 0, 1_000_000);
+        send();
+
+        assertEquals(List.of(EntryRules.OLD_TIMER, 0), timerRules);
     }
 
     @Test

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.internal.mirror.LogEvent;
 import io.ukehi.internal.mirror.SessionNames;
+import io.ukehi.internal.observe.EntryRules;
 import io.ukehi.internal.os.DirectBuffers;
 import io.ukehi.statemachine.ClientIdentity;
 import java.util.ArrayList;
@@ -77,7 +78,7 @@ class EventJournalTest
         events.removeIf(event -> event.index > snapshotIndex);
         index = snapshotIndex;
         journal = new EventJournal();
-        journal.reset(snapshotIndex + 1, version, new Sessions());
+        journal.reset(snapshotIndex + 1, version, 0, new Sessions());
         final DirectBuffer after = journal.decode(new UnsafeBuffer(note), snapshotIndex);
         assertArrayEquals(rest, DirectBuffers.copyOf(after, 0, after.capacity()));
     }
@@ -122,11 +123,30 @@ class EventJournalTest
     }
 
     @Test
+    void shouldKnowTheLogRulesOfEachEntryInAnyBlockAndAfterARestart()
+    {
+        addEntries(100);
+        final long oldIndex = index;
+        journal.add(++index, LogEvent.LOG_RULES, EntryRules.ID_JUMPS, false);
+        addEntries(100);
+        final long newIndex = index;
+        restartAt(newIndex);
+
+        final EventJournal.Cursor cursor = journal.new Cursor();
+        cursor.seek(oldIndex);
+        assertEquals(EntryRules.OLD_TIMER, cursor.logRules());
+        cursor.seek(oldIndex + 2);
+        assertEquals(EntryRules.ID_JUMPS, cursor.logRules());
+        cursor.seek(newIndex);
+        assertEquals(EntryRules.ID_JUMPS, cursor.logRules());
+    }
+
+    @Test
     void shouldKnowNothingBelowASnapshotWhoseNoteIsOfAnEarlierRelease()
     {
         final UnsafeBuffer note = new UnsafeBuffer(new byte[32]);
         note.putLong(0, 1);
-        journal.reset(101, 0, new Sessions());
+        journal.reset(101, 0, 0, new Sessions());
         assertSame(note, journal.decode(note, 100));
         assertEquals(101, journal.completeFrom());
     }

@@ -3,6 +3,7 @@ package io.ukehi.sim.world;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ukehi.internal.mirror.PlainReply;
 import io.ukehi.internal.observe.StateTime;
 import io.ukehi.kv.KvReplyDecoder;
 import io.ukehi.kv.KvStateMachine;
@@ -23,7 +24,6 @@ import java.util.Map;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.LangUtil;
-import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** The key-value store. This checks what transactions and expiry do to the watched keys, and what is published. */
@@ -39,37 +39,13 @@ final class CheckedStore extends WrappedMachine implements Services, StateTime
     {
     }
 
-    private static final class Answer implements Reply
-    {
-        private final ExpandableArrayBuffer bytes = new ExpandableArrayBuffer();
-        private int length;
-
-        @Override
-        public MutableDirectBuffer buffer(final int capacity)
-        {
-            return bytes;
-        }
-
-        @Override
-        public void length(final int newLength)
-        {
-            length = newLength;
-        }
-
-        @Override
-        public int length()
-        {
-            return length;
-        }
-    }
-
     /** Members send their capacities. The default depends on the JVM's heap, and a seed's trace must not. */
     private static final long CAPACITY = 1L << 30;
     private static final int VERSION_BEFORE_WHOLE_LEASES = 2;
 
     private final SimWorld world;
     private final ExpandableArrayBuffer command = new ExpandableArrayBuffer();
-    private final Answer answer = new Answer();
+    private final PlainReply answer = new PlainReply();
     private final KvReplyDecoder decoder = new KvReplyDecoder();
     /** Key and value of each change; only the key if it was removed. */
     private final List<String> published = new ArrayList<>();

@@ -373,9 +373,7 @@ final class LogReader extends User
         @Override
         public SnapshotLoader onSnapshot(final long wantedIndex, final long snapshotIndex)
         {
-            check(loadedVersion == world.machineCalls().versionAt(snapshotIndex),
-                "a mirror knows the version of a snapshot before it loads it");
-            loadedVersion = 0;
+            loadedVersion = -1;
             loadedLimit = 0;
             return super.onSnapshot(wantedIndex, snapshotIndex);
         }
@@ -383,6 +381,7 @@ final class LogReader extends User
         @Override
         public void onEnd()
         {
+            check(loadedVersion == world.machineCalls().versionAt(loadedIndex), "a mirror knows a snapshot's version");
             check(loadedLimit == world.machineCalls().stateLimitAt(loadedIndex), "a mirror knows a snapshot's limit");
             super.onEnd();
         }

@@ -49,7 +49,7 @@ final class ArchiveMutants
             ofDisasters("ids go on after a restore", 127, "table/DeferredServices",
                 "Math.max(lastId, floorIn(term))", "lastId"),
             ofDisasters("ids jump only at the first restore", 127, "table/DeferredServices",
-                "timedTerm - termBefore >= RestoreCount.TIMED_SKIP", "termBefore < 0"),
+                "timedTerm - termBefore >= EntryRules.TIMED_SKIP", "termBefore < 0"),
             ofDisasters("a procedure goes by the terms that are left", 127, "internal/cli/offline/TermClock",
                 "if (term >= least)", "if (false)"),
             ofDisasters("a member votes again in its old term", 127, "internal/cli/offline/QuorumRecovery",

@@ -49,7 +49,7 @@ final class SubscriberMutants
             new Mutant("a restarted member forgets the events below its snapshot", 148, JOURNAL,
                 "if (blocksLength > 0)", "if (false)"),
             new Mutant("a mirror loads a snapshot without its version", 148, "tap/LogReceiver",
-                "if (version > 0 || hasToldVersion)", "if (false)"),
+                "((MirrorListener)listener).onRulesVersion(version);", ""),
             new Mutant("a mirror's position forgets the calls of its entry", 149, "tap/LogReceiver",
                 "(int)Math.max(0, from.number() - WITHIN_ENTRY)", "0"),
             new Mutant("a member leaves out a call when a mirror resumes within an entry", 149, RECORDS,
