@@ -117,7 +117,8 @@ public final class LogSubscriber implements AutoCloseable
      * @throws LogGoneException     if the commands are no longer in the log, and the listener takes no snapshot.
      * @throws UkehiClientException if the subscriber is closed, or if the members speak another version of the
      *                              protocol. Then it keeps asking them in later polls.
-     * @throws IllegalArgumentException if the position lies within an entry, and the listener is no mirror.
+     * @throws IllegalArgumentException if the position lies within an entry, and the listener is no mirror; see also
+     *                              {@link MirrorListener#feeding}.
      * @throws RuntimeException     if the listener throws it; other throwables are passed on too. The same command is
      *                              then delivered again.
      */

@@ -61,8 +61,9 @@ class LogReceiverTest implements LogReceiver.Link, StateMachine
     }
 
     @Test
-    void shouldRefuseToFeedACopyTheSameCallsAgain()
+    void shouldRefuseToFeedACopyThatWouldMissCallsOrGetThemTwice()
     {
+        assertThrows(IllegalArgumentException.class, () -> open(Position.ofIndex(2)));
         open(Position.ofIndex(1));
         sendRecord(1, LogEvent.COMMAND, 0);
         open(receiver.position());

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.agrona.ErrorHandler;
 
@@ -29,6 +30,8 @@ final class ClientMemory
     final BufferPool subscriberPool;
     /** The streams to and from the clients of all groups; null with an external media driver. */
     final ClientStreams streams;
+    /** When any group was last busy, so that the subscribers of all give way. */
+    final AtomicLong busyNs;
 
     /** The budget's limit of clients, or less if the process has too few file descriptors. */
     volatile int clientLimit;
@@ -57,6 +60,7 @@ final class ClientMemory
         replyPool = new BufferPool(budget.replyPoolLength);
         subscriberPool = new BufferPool(budget.subscriberPoolLength);
         streams = null == shared ? budget.newClientStreams(errors) : shared.clientStreams;
+        busyNs = null == shared ? new AtomicLong() : shared.busyNs;
     }
 
     /** Whether there is shared memory for another stream to a client. If so, it counts as opened. */

@@ -33,7 +33,6 @@ import io.ukehi.typed.Table;
 import io.ukehi.typed.TypedClient;
 import io.ukehi.typed.TypedMachine;
 import java.io.File;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,6 +47,7 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -268,6 +268,12 @@ class MirrorTest
         }
     }
 
+    @AfterEach
+    void close()
+    {
+        CloseHelper.close(subscriber);
+    }
+
     private NodeContext withBook(final NodeContext context)
     {
         books.put(context.memberId(), new Book());
@@ -329,10 +335,6 @@ class MirrorTest
                 assertThrows(IllegalArgumentException.class, () -> plain.poll((header, buffer, at, length) -> {}));
             }
         }
-        finally
-        {
-            CloseHelper.close(subscriber);
-        }
     }
 
     @Test
@@ -346,10 +348,6 @@ class MirrorTest
             awaitCopy(cluster, "command of gateway");
             assertFalse(copy.book.seen.contains("snapshot"));
         }
-        finally
-        {
-            CloseHelper.close(subscriber);
-        }
     }
 
     @Test
@@ -362,10 +360,6 @@ class MirrorTest
             cluster.awaitLeader();
             awaitCopy(cluster, "term");
             assertEquals(Set.of("snapshot", "term"), copy.book.seen);
-        }
-        finally
-        {
-            CloseHelper.close(subscriber);
         }
     }
 
@@ -390,10 +384,6 @@ class MirrorTest
             cluster.node(1).takeSnapshot();
             Await.await(() -> cluster.node(1).counter(NodeCounters.Kind.SNAPSHOT_INDEX) >= index);
             awaitCopy(cluster, "snapshot");
-        }
-        finally
-        {
-            CloseHelper.close(subscriber);
         }
     }
 
@@ -489,19 +479,6 @@ class MirrorTest
         }
         desk.onStop();
         return desk;
-    }
-
-    @Test
-    void shouldRefuseToFeedANewCopyFromTheMiddleOfTheLog() throws IOException
-    {
-        try (TestCluster cluster = new TestCluster(directory, 1))
-        {
-            cluster.settings(this::withBook).start().awaitLeader();
-            try (LogSubscriber late = LogSubscriber.from(context(cluster), 2))
-            {
-                assertThrows(IllegalArgumentException.class, () -> late.poll(feed));
-            }
-        }
     }
 
     private File tradeAndStop(final TestCluster cluster)

@@ -1,6 +1,7 @@
 package io.ukehi.internal.replica;
 
 import io.ukehi.internal.bounded.RateLimit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Limits what is read from files for all subscribers together, so that they use only what the commands leave. A member
@@ -15,6 +16,8 @@ public final class ReadRate
     /** The gaps between the batches of a busy member are shorter than this. */
     private static final long IDLE_AFTER_NS = 2_000_000;
 
+    /** The threads of several groups would slow each other down if they wrote the time in each cycle. */
+    private static final long BUSY_GRAIN_NS = IDLE_AFTER_NS / 8;
     /** The factor by which entries may become slower. */
     private static final double TOLERANCE = 1.1;
 
@@ -24,15 +27,19 @@ public final class ReadRate
     private final long maxRate;
     private final RateLimit limit;
     private final SparePace pace;
+    private final AtomicLong busyNs;
     private boolean isBegun;
     private boolean isIdle;
-    private long busyNs;
     private long lastIndex;
     private long pacedBytes;
 
-    /** @param leastRate the bytes a second that may be read under any load. */
-    public ReadRate(final long leastRate)
+    /**
+     * @param leastRate the bytes a second that may be read under any load.
+     * @param busyNs    when a member was last busy. Groups that share threads and sockets share this too.
+     */
+    public ReadRate(final long leastRate, final AtomicLong busyNs)
     {
+        this.busyNs = busyNs;
         maxRate = MAX_FACTOR * leastRate;
         limit = new RateLimit(leastRate, BURST_LENGTH);
         pace = new SparePace(leastRate, TOLERANCE);
@@ -43,12 +50,15 @@ public final class ReadRate
     {
         final long newLastIndex = replica.log().lastIndex();
         final long doneIndex = replica.doneIndex();
-        if (newLastIndex != lastIndex || doneIndex < lastIndex || replica.hasQueries() || replica.isShortOfTime())
+        final boolean isBusy =
+            newLastIndex != lastIndex || doneIndex < lastIndex || replica.hasQueries() || replica.isShortOfTime();
+        final long quietNs = Math.abs(nowNs - busyNs.getOpaque());
+        if (isBusy && quietNs >= BUSY_GRAIN_NS)
         {
-            busyNs = nowNs;
+            busyNs.setOpaque(nowNs);
         }
         lastIndex = newLastIndex;
-        isIdle = Math.abs(nowNs - busyNs) >= IDLE_AFTER_NS;
+        isIdle = !isBusy && quietNs >= IDLE_AFTER_NS;
         pace.onEntries(lastIndex, doneIndex, nowNs);
         if (pace.isPeriodOver(nowNs))
         {

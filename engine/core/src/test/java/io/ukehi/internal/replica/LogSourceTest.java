@@ -18,6 +18,7 @@ import io.ukehi.internal.protocol.EntryType;
 import io.ukehi.internal.raft.Configuration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
@@ -38,6 +39,7 @@ class LogSourceTest extends ReplicaHarness implements StreamSink
     private final List<Integer> timerRules = new ArrayList<>();
     private final List<String> codes = new ArrayList<>();
     private final LogRecordDecoder record = new LogRecordDecoder();
+    private final AtomicLong busyNs = new AtomicLong();
     private Streams streams;
     private long position;
     private boolean isConnected = true;
@@ -86,7 +88,7 @@ class LogSourceTest extends ReplicaHarness implements StreamSink
     private void subscribe(final long from)
     {
         streams = new Streams(this, new BufferPool(Long.MAX_VALUE))
-            .source(SourceKind.LOG, new LogSource(replica, new ReadRate(1_000_000)));
+            .source(SourceKind.LOG, new LogSource(replica, new ReadRate(1_000_000, busyNs)));
         streams.onSubscribe(1, 1, SourceKind.LOG, 0, from, 1_000_000, NOTHING, 0, 0);
     }
 
@@ -171,7 +173,7 @@ class LogSourceTest extends ReplicaHarness implements StreamSink
         start(1, older);
         lead(1);
         streams = new Streams(this, new BufferPool(Long.MAX_VALUE))
-            .source(SourceKind.LOG, new LogSource(replica, new ReadRate(1)));
+            .source(SourceKind.LOG, new LogSource(replica, new ReadRate(1, busyNs)));
         streams.onSubscribe(1, 1, SourceKind.LOG, 0, 1, Long.MAX_VALUE, NOTHING, 0, 0);
         for (int i = 0; i < 100; i++)
         {
@@ -203,7 +205,7 @@ class LogSourceTest extends ReplicaHarness implements StreamSink
         start(3, older);
         lead(3);
         acknowledge();
-        final ReadRate rate = new ReadRate(1);
+        final ReadRate rate = new ReadRate(1, busyNs);
         streams = new Streams(this, new BufferPool(Long.MAX_VALUE))
             .source(SourceKind.LOG, new LogSource(replica, rate));
         streams.onSubscribe(1, 1, SourceKind.LOG, 0, 1, Long.MAX_VALUE, NOTHING, 0, 0);
@@ -214,8 +216,17 @@ class LogSourceTest extends ReplicaHarness implements StreamSink
             send();
         }
         assertTrue(commands.size() < older / 10, "older entries wait: " + commands.size());
+        assertEquals(nowNs - MS, busyNs.get(), "the other groups learn that this one is busy");
 
         acknowledge();
+        for (int i = 0; i < 20; i++)
+        {
+            busyNs.set(nowNs);
+            rate.onCycle(replica, nowNs);
+            send();
+        }
+        assertTrue(commands.size() < older / 2, "they also wait for another group: " + commands.size());
+
         for (int i = 0; i < 20; i++)
         {
             rate.onCycle(replica, nowNs);

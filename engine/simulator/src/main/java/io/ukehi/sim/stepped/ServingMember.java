@@ -12,6 +12,7 @@ import io.ukehi.raft.Role;
 import io.ukehi.sim.SimRandom;
 import io.ukehi.sim.environment.SimAddresses;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** A member that serves real clients at a {@link PerfectPort}. */
 public abstract class ServingMember extends SteppedMember
@@ -65,7 +66,8 @@ public abstract class ServingMember extends SteppedMember
         final ClientFrontendConfig config = new ClientFrontendConfig(SimAddresses.CLUSTER_ID, 0, id);
         config.terms = port.termLengths();
         frontend = new ClientFrontend(port, config, new DropCounters(), null);
-        service = new ClientService(replica, () -> frontend, new BufferPool(Long.MAX_VALUE), null, () -> 0);
+        service = new ClientService(
+            replica, () -> frontend, new BufferPool(Long.MAX_VALUE), new AtomicLong(), null, () -> 0);
     }
 
     @Override

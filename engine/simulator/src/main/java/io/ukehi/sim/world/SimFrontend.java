@@ -19,6 +19,7 @@ import io.ukehi.internal.transport.FrontendPort;
 import io.ukehi.sim.SimRandom;
 import io.ukehi.sim.environment.Rule;
 import io.ukehi.sim.environment.SimAddresses;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** A member's side of its clients for one run: the production classes, on a port of the {@link ClientNetwork}. */
 final class SimFrontend implements FrontendPort
@@ -57,7 +58,8 @@ final class SimFrontend implements FrontendPort
     void serve(final Replica replica)
     {
         final ClientService.Admin nobody = (operation, id, member, answer) -> answer.accept(AdminCode.UNSUPPORTED, "");
-        service = new ClientService(replica, () -> frontend, new BufferPool(Long.MAX_VALUE), nobody, () -> 0);
+        service = new ClientService(
+            replica, () -> frontend, new BufferPool(Long.MAX_VALUE), new AtomicLong(), nobody, () -> 0);
         onConfiguration(replica.raft().configuration(), replica.raft().configurationIndex());
         network.listen(station);
     }

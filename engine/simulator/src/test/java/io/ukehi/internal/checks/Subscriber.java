@@ -9,6 +9,7 @@ import io.ukehi.internal.replica.ReadRate;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.replica.StreamSink;
 import io.ukehi.internal.replica.Streams;
+import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -26,7 +27,7 @@ final class Subscriber implements StreamSink
     {
         streams = new Streams(this, new BufferPool(Long.MAX_VALUE))
             .source(SourceKind.PUSH, new PushSource(replica))
-            .source(SourceKind.LOG, new LogSource(replica, new ReadRate(1 << 30)));
+            .source(SourceKind.LOG, new LogSource(replica, new ReadRate(1 << 30, new AtomicLong())));
         final UnsafeBuffer wanted = new UnsafeBuffer(new byte[16]);
         wanted.putInt(0, KIND_TOPIC, LITTLE_ENDIAN);
         wanted.putLong(Long.BYTES, Build.TOPIC, LITTLE_ENDIAN);

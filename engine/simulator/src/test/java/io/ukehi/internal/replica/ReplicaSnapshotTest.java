@@ -51,6 +51,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
 import org.agrona.DirectBuffer;
@@ -215,7 +216,7 @@ class ReplicaSnapshotTest
                 return true;
             }
         }, new BufferPool(Long.MAX_VALUE));
-        streams.source(SourceKind.SNAPSHOT, new BackupStream(replica, new ReadRate(1 << 30)));
+        streams.source(SourceKind.SNAPSHOT, new BackupStream(replica, new ReadRate(1 << 30, new AtomicLong())));
         final LongConsumer subscribe = clientId ->
         {
             final int credit = isConnectionFull ? 1 : 0;

@@ -12,6 +12,7 @@ import io.ukehi.internal.report.ErrorLog;
 import io.ukehi.internal.thread.Sleeper;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.BackoffIdleStrategy;
@@ -38,6 +39,8 @@ public final class SharedDriver implements AutoCloseable
     /** Null with security off. The owner of this driver closes it. */
     public final DriverSecurity security;
     public final ClientStreams clientStreams;
+    /** When a member of any group was last busy. */
+    public final AtomicLong busyNs = new AtomicLong();
     final DriverThreads threads = new DriverThreads(true);
     private final NanoClock clock;
     private final Sleeper sleeper = new Sleeper();
