@@ -11,7 +11,6 @@ import io.ukehi.internal.cli.load.LoadClient;
 import io.ukehi.node.UkehiNode;
 import io.ukehi.push.PushListener;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.IdleStrategy;
 
 /** The {@link MatchingEngine} on Ukehi, with the settings of the system {@code ukehi}. */
 final class BookSystem implements EchoSystem
@@ -38,7 +37,7 @@ final class BookSystem implements EchoSystem
             trader -> new Client(UkehiClient.open(LoadClient.configure(UkehiSystem.clientContext(settings))), trader));
     }
 
-    private static final class Client implements EchoClient, ReplyListener
+    private static final class Client extends ForwardingClient implements ReplyListener
     {
         private final UkehiClient client;
         private final Trader trader;
@@ -48,6 +47,7 @@ final class BookSystem implements EchoSystem
         {
             this.client = client;
             this.trader = trader;
+            line = new LoadClient(client, null);
             final PushListener executions =
                 (number, index, buffer, offset, length) -> trader.onMessage(buffer, offset, length);
             client.receive(executions);
@@ -86,24 +86,6 @@ final class BookSystem implements EchoSystem
             {
                 listener.onLost();
             }
-        }
-
-        @Override
-        public IdleStrategy idleStrategy()
-        {
-            return client.idleStrategy();
-        }
-
-        @Override
-        public long term()
-        {
-            return client.term();
-        }
-
-        @Override
-        public int leaderId()
-        {
-            return client.leaderId();
         }
 
         @Override

@@ -11,7 +11,6 @@ import io.ukehi.internal.cli.load.EchoClient;
 import io.ukehi.internal.cli.load.EchoListener;
 import java.nio.ByteBuffer;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -82,16 +81,15 @@ final class PackedEcho
     }
 
     /** Collects commands for a client that sends whole messages, and that {@link #unpack}s their replies. */
-    static final class Client implements EchoClient
+    static final class Client extends ForwardingClient
     {
-        private final EchoClient messages;
         private final UnsafeBuffer message = new UnsafeBuffer(ByteBuffer.allocateDirect(MAX_LENGTH));
         private int messageLength;
         private boolean isFilling;
 
         Client(final EchoClient messages)
         {
-            this.messages = messages;
+            line = messages;
         }
 
         @Override
@@ -108,7 +106,7 @@ final class PackedEcho
 
         private int send()
         {
-            if (0 == messageLength || !messages.offer(message, 0, messageLength))
+            if (0 == messageLength || !line.offer(message, 0, messageLength))
             {
                 return 0;
             }
@@ -122,31 +120,7 @@ final class PackedEcho
         {
             final int work = isFilling ? 1 : send();
             isFilling = false;
-            return work + messages.poll(listener);
-        }
-
-        @Override
-        public IdleStrategy idleStrategy()
-        {
-            return messages.idleStrategy();
-        }
-
-        @Override
-        public long term()
-        {
-            return messages.term();
-        }
-
-        @Override
-        public int leaderId()
-        {
-            return messages.leaderId();
-        }
-
-        @Override
-        public void close()
-        {
-            messages.close();
+            return work + line.poll(listener);
         }
     }
 }

@@ -10,7 +10,6 @@ import java.util.function.Function;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2LongCounterMap;
 import org.agrona.collections.Long2LongHashMap;
-import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -18,14 +17,13 @@ import org.agrona.concurrent.UnsafeBuffer;
  * a command has come back with its ack and its executions. It gets each of these twice: for its session, and from the
  * market. So a system gains nothing by sending acks first.
  */
-final class Trader implements EchoClient
+final class Trader extends ForwardingClient
 {
     private final UnsafeBuffer command = new UnsafeBuffer(new byte[BookMessages.ORDER_LENGTH]);
     /** For each order, the executions that its ack has announced, less those that have arrived. */
     private final Long2LongCounterMap missing = new Long2LongCounterMap(0);
     /** Of the orders that have their acks, and wait for executions. */
     private final Long2LongHashMap stamps = new Long2LongHashMap(Long.MIN_VALUE);
-    private final EchoClient line;
     private EchoListener listener = EchoListener.NONE;
     private long sentCount;
     private long expiryCount;
@@ -91,29 +89,5 @@ final class Trader implements EchoClient
     long expiryCount()
     {
         return expiryCount;
-    }
-
-    @Override
-    public IdleStrategy idleStrategy()
-    {
-        return line.idleStrategy();
-    }
-
-    @Override
-    public long term()
-    {
-        return line.term();
-    }
-
-    @Override
-    public int leaderId()
-    {
-        return line.leaderId();
-    }
-
-    @Override
-    public void close()
-    {
-        line.close();
     }
 }
