@@ -9,7 +9,7 @@ for groups in 1 2; do
     await_leader "$all"
     await 20 ukehi put a before -e "$all" > /dev/null
     for id in 1 2 3; do
-        memory=$(sed -n 's|.* \(/.*\)/cnc.dat.*|\1|p' "/proc/${pids[$id]}/maps" | head -n 1)
+        memory=$(sed -n '/warm-up/d; s|.* \(/.*\)/cnc.dat.*|\1|p' "/proc/${pids[$id]}/maps" | head -n 1)
         rm -rf "$memory" "$memory.lock"
     done
     if await 20 ukehi put a after -e "$all" > /dev/null 2>&1 && ukehi status -e "$all" > status.txt; then

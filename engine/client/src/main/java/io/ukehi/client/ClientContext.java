@@ -220,6 +220,23 @@ public final class ClientContext
         return settings.get(DRIVER_INVOKER);
     }
 
+    public static final String WARM_UP_PROP_NAME = "ukehi.client.warm.up";
+    static final Setting<Boolean> WARM_UP = ALL.flag(WARM_UP_PROP_NAME, true);
+
+    /**
+     * If true, a client that reaches some members by IPC sends datagrams to itself for some seconds, so that the JVM
+     * compiles the code for UDP before a failover needs it.
+     */
+    public ClientContext warmUp(final boolean value)
+    {
+        return set(WARM_UP, value);
+    }
+
+    public boolean warmUp()
+    {
+        return settings.get(WARM_UP);
+    }
+
     public static final String SECURITY_DIR_PROP_NAME = "ukehi.client.security.dir";
     static final Setting<String> SECURITY_DIR = ALL.directory(SECURITY_DIR_PROP_NAME, null);
 
@@ -694,7 +711,7 @@ public final class ClientContext
             ports, aeron, embeddedDriver() || null != ipcSearch, useDriverInvoker(),
             null == ipcSearch ? aeronDirectoryName() : null, ipcSearch, errorHandler, idleStrategy,
             hasIdleStrategy(), members, streamGroup(), responseChannel(), responseStreamId(),
-            termLength(), fragmentLimit(), isSecured() ? securityDirectoryName() : null);
+            termLength(), fragmentLimit(), isSecured() ? securityDirectoryName() : null, warmUp());
     }
 
     /** Points the client at the member's cluster, and overrides the properties and variables for other clients. */

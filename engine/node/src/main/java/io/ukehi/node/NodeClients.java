@@ -117,6 +117,8 @@ final class NodeClients implements AutoCloseable
             .groups(context.groups())
             .groupId(context.groupId())
             .aeron(null)
+            // The member itself uses UDP.
+            .warmUp(false)
             .aeronDirectoryName(context.aeronDirectoryName())
             .embeddedDriver(false)
             .useDriverInvoker(false)

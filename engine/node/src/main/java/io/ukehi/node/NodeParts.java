@@ -144,7 +144,8 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
         this.clients = new NodeClients(
             context, () -> agent.member.links.clientEndpoints, () -> aeron.frontend().clusterIdentity(), keepAlive,
             errors);
-        this.warmUp = new WarmUp(context, counters);
+        this.warmUp = new WarmUp(
+            context, counters, events, aeron.memory.streams, () -> 1 == member.configuration().members().length);
         this.shutdown = new Shutdown("member " + context.memberId(), this, clock, CALLBACK_TIMEOUT_NS);
         this.guard = new ThreadGuard(errors);
         this.limitKeepAlive = keepAlive::limit;

@@ -38,7 +38,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class PrivateCluster implements AutoCloseable
 {
     /** The most shared memory that it takes. */
-    static final long SHARED_LENGTH = 192 << 20;
+    static final long SHARED_LENGTH = 160 << 20;
 
     private static final int SIZE = 3;
     private static final int KIB = 1024;

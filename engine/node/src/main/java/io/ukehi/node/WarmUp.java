@@ -1,11 +1,14 @@
 package io.ukehi.node;
 
 import io.aeron.CommonContext;
+import io.ukehi.internal.aeron.stream.ClientStreams;
 import io.ukehi.internal.os.MachineLimits;
 import io.ukehi.internal.shm.DriverDirectory;
 import io.ukehi.internal.thread.Rehearsal;
 import java.io.IOException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 
 /**
  * Decides whether and when a member rehearses the work of a leader in a {@link PrivateCluster}.
@@ -16,8 +19,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class WarmUp implements Rehearsal.Scene
 {
     private static final long MIB = 1 << 20;
-    /** What must be spare: several times what the private cluster takes, because the member's state may grow. */
-    private static final long HEAP_LENGTH = 96 * MIB;
+    /** The private cluster takes less than half of this, and ends if the rest is taken too. */
+    private static final long HEAP_LENGTH = 64 * MIB;
     private static final int THREAD_COUNT = 256;
     private static final int DESCRIPTOR_COUNT = 2048;
 
@@ -26,40 +29,56 @@ final class WarmUp implements Rehearsal.Scene
     /** It is warm after some seconds of that. */
     private static final int WARM_BUSY_COUNT = 50;
 
+    /** Several members in one process run all roles anyway, and are mostly those of a test. */
     private static final AtomicInteger MEMBER_COUNT = new AtomicInteger();
 
     private final NodeContext context;
     private final NodeCounters counters;
+    private final NodeEvents events;
+    /** Null with an external media driver. */
+    private final ClientStreams streams;
+    private final BooleanSupplier isAlone;
     private final Rehearsal rehearsal = new Rehearsal(this);
+    private final AtomicBoolean isCounted = new AtomicBoolean();
     /** Null until the first step. */
     private PrivateCluster cluster;
+    private long refusedCount;
     private long commitIndex;
     private int busyCount;
 
-    WarmUp(final NodeContext context, final NodeCounters counters)
+    /** @param isAlone whether the member is the only one of its cluster, so that it leads from its start. */
+    WarmUp(
+        final NodeContext context,
+        final NodeCounters counters,
+        final NodeEvents events,
+        final ClientStreams streams,
+        final BooleanSupplier isAlone)
     {
         this.context = context;
         this.counters = counters;
+        this.events = events;
+        this.streams = streams;
+        this.isAlone = isAlone;
     }
 
-    /**
-     * After the member has started. A member without peers leads from its start. Several members in one process run all
-     * roles anyway, and are mostly those of a test.
-     */
+    /** After the member has started. */
     void start()
     {
-        if (!context.isRehearsal && 0 == context.streamGroup() && 1 == MEMBER_COUNT.incrementAndGet() &&
-            context.warmUp() && (context.addresses.size() > 1 || context.joining()))
+        isCounted.set(!context.isRehearsal && 0 == context.streamGroup());
+        if (isCounted.get() && 1 == MEMBER_COUNT.incrementAndGet() && context.warmUp())
         {
             rehearsal.start();
         }
-        Rehearsal.forgo();
     }
 
     /** Any thread: waits until the private cluster is gone. */
     void stop()
     {
         rehearsal.close();
+        if (isCounted.getAndSet(false))
+        {
+            MEMBER_COUNT.decrementAndGet();
+        }
     }
 
     @Override
@@ -70,22 +89,61 @@ final class WarmUp implements Rehearsal.Scene
         final boolean isBusy = context.memberId() == counters.get(NodeCounters.Kind.LEADER_ID) &&
             commitIndex - lastCommitIndex >= BUSY_ENTRIES;
         busyCount += isBusy ? 1 : 0;
-        if (MEMBER_COUNT.get() > 1 || busyCount >= WARM_BUSY_COUNT || null == cluster && !hasRoom())
+        if (MEMBER_COUNT.get() > 1 || isAlone.getAsBoolean() || busyCount >= WARM_BUSY_COUNT)
         {
+            return Rehearsal.Need.NEVER;
+        }
+        if (isBusy && null == cluster)
+        {
+            return Rehearsal.Need.LATER;
+        }
+        final String lack = null == cluster ? takeRoom() : lackMeanwhile();
+        if (null != lack)
+        {
+            events.info("does not warm up, because it lacks " + lack + ". Its first seconds as a leader are slower");
             return Rehearsal.Need.NEVER;
         }
         return isBusy ? Rehearsal.Need.LATER : Rehearsal.Need.NOW;
     }
 
-    /** The member's budget comes first, so the private cluster takes only what that leaves. */
-    private boolean hasRoom()
+    /** Returns what is missing, or null. The shared memory is borrowed from the clients, so the budget still holds. */
+    private String takeRoom()
+    {
+        final long length = PrivateCluster.SHARED_LENGTH;
+        // With a quota of one CPU, Linux would stop the member too.
+        if (ThreadLayout.wholeCpus() < 2)
+        {
+            return "a second CPU";
+        }
+        if (MachineLimits.threads() < THREAD_COUNT || MachineLimits.descriptors() < DESCRIPTOR_COUNT)
+        {
+            return "limits of " + THREAD_COUNT + " threads and " + DESCRIPTOR_COUNT + " open files";
+        }
+        if (freeHeap() < HEAP_LENGTH)
+        {
+            return HEAP_LENGTH / MIB + " MiB of free heap";
+        }
+        final String place = DriverDirectory.nameOf(CommonContext.getAeronDirectoryName(), DriverDirectory.REHEARSAL);
+        if (context.budget().totalLength() + (null == streams ? length : 0) > MachineLimits.memoryBytes() ||
+            DriverDirectory.usableLength(DriverDirectory.choose(place, length)) < 2 * length ||
+            null != streams && !streams.lend(length))
+        {
+            return length / MIB + " MiB of spare shared memory";
+        }
+        refusedCount = null == streams ? 0 : streams.refusedCount();
+        return null;
+    }
+
+    private String lackMeanwhile()
+    {
+        return freeHeap() < HEAP_LENGTH / 4 ? "free heap" :
+            null != streams && streams.refusedCount() > refusedCount ? "shared memory for its clients" : null;
+    }
+
+    private static long freeHeap()
     {
         final Runtime runtime = Runtime.getRuntime();
-        return runtime.maxMemory() - runtime.totalMemory() + runtime.freeMemory() >= HEAP_LENGTH &&
-            MachineLimits.memoryBytes() - context.budget().totalLength() >= PrivateCluster.SHARED_LENGTH &&
-            DriverDirectory.usableLength(CommonContext.getAeronDirectoryName()) - context.sharedMemoryLength() >=
-            2 * PrivateCluster.SHARED_LENGTH &&
-            MachineLimits.threads() >= THREAD_COUNT && MachineLimits.descriptors() >= DESCRIPTOR_COUNT;
+        return runtime.maxMemory() - runtime.totalMemory() + runtime.freeMemory();
     }
 
     @Override
@@ -96,12 +154,22 @@ final class WarmUp implements Rehearsal.Scene
     }
 
     @Override
+    public void onDone()
+    {
+        events.info("has warmed up");
+    }
+
+    @Override
     public void close()
     {
         if (null != cluster)
         {
             cluster.close();
             cluster = null;
+        }
+        if (null != streams)
+        {
+            streams.lend(0);
         }
     }
 }

@@ -23,10 +23,10 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("long")
@@ -85,15 +85,20 @@ class WarmUpTest
     void shouldRehearseOnlyIfItHelpsAndLeaveNothing(final String kind, @TempDir final Path directory) throws Exception
     {
         final Path memory = Files.createDirectory(directory.resolve("memory"));
-        Child.run(0, Jvm.with("-Xmx512m", "-Daeron.dir=" + memory.resolve("aeron"))
+        // The sample for Kubernetes has more shared memory than this.
+        Child.run(0, Jvm.with("-Xmx512m", "-Dukehi.shared.memory.limit=440m", "-Daeron.dir=" + memory.resolve("aeron"))
             .program(WarmUpTest.class, kind, directory));
         assertEquals(List.of(), List.of(new File(memory.toString()).list()));
     }
 
-    @Test
-    void shouldNotRehearseWithoutSpareHeap(@TempDir final Path directory) throws Exception
+    @ParameterizedTest
+    @CsvSource({
+        "-Xmx64m, 64 MiB of free heap", "-XX:ActiveProcessorCount=1, a second CPU",
+        "-Dukehi.shared.memory.limit=300m, 160 MiB of spare shared memory"})
+    void shouldSayWhatItLacks(final String flag, final String lack, @TempDir final Path directory) throws Exception
     {
-        Child.run(0, Jvm.with("-Xmx96m").program(WarmUpTest.class, "small", directory));
+        final String output = Child.run(0, Jvm.with("-Xmx512m", flag).program(WarmUpTest.class, "small", directory));
+        assertTrue(output.contains("does not warm up, because it lacks " + lack), output);
     }
 
     static void main(final String[] args)
@@ -109,6 +114,8 @@ class WarmUpTest
         }
         else
         {
+            // A member that has ended before its rehearsal leaves that to the next one.
+            UkehiNode.launch(test.member(Path.of(args[1], "first"), 2)).close();
             test.runMember(args[0], Path.of(args[1]));
         }
         Await.await(() -> !hasThread(Rehearsal.THREAD_NAME));
@@ -120,7 +127,7 @@ class WarmUpTest
         try (UkehiNode node = UkehiNode.launch(
             member(directory, "alone".equals(kind) ? 1 : 2).warmUp(!"off".equals(kind))))
         {
-            assertEquals(List.of("member", "small").contains(kind), hasThread(Rehearsal.THREAD_NAME));
+            assertEquals(!"off".equals(kind), hasThread(Rehearsal.THREAD_NAME));
             Await.await(60, () -> hasThread(privateThread) || !hasThread(Rehearsal.THREAD_NAME));
             assertEquals("member".equals(kind), hasThread(privateThread));
             assertNull(node.failure());

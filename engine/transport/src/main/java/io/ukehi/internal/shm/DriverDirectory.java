@@ -41,7 +41,7 @@ public final class DriverDirectory implements AutoCloseable
     public static final String LAUNCH_PREFIX = "launch-";
 
     /** The inner directory with the files of a rehearsal. */
-    public static final String REHEARSAL = "rehearsal";
+    public static final String REHEARSAL = "ukehi-warm-up-files";
 
     private static final String MARK = "-ukehi-";
     private static final String LOCK = ".lock";

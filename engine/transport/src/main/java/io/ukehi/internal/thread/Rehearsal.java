@@ -1,16 +1,18 @@
 package io.ukehi.internal.thread;
 
 import java.io.IOException;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
 /**
  * Runs the code that a failover will need on a thread of its own, so that the JVM has compiled it by then. A process
- * rehearses once, because all its members and clients share the compiled code.
+ * plays each kind of scene once, because all its members and clients share the compiled code.
  * <p>
  * It takes only spare time. Java cannot lower the priority of a thread on Linux. So the thread offers its CPU after
- * each step, and then pauses for as long as others have used it.
+ * each step, and then pauses for as long as others have used it. A container's quota does not show that way, so
+ * the thread also pauses for at least as long as it has worked.
  */
 public final class Rehearsal implements AutoCloseable
 {
@@ -22,6 +24,11 @@ public final class Rehearsal implements AutoCloseable
 
         /** Does a short step, and returns whether that has run the code which is rehearsed. */
         boolean play() throws IOException;
+
+        /** All rounds are played. */
+        default void onDone()
+        {
+        }
 
         /** Also called after an error, and if no step was played. */
         @Override
@@ -48,7 +55,7 @@ public final class Rehearsal implements AutoCloseable
     private static final long SLICE_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long CLOSE_TIMEOUT_MS = 10_000;
 
-    private static final AtomicBoolean IS_TAKEN = new AtomicBoolean();
+    private static final Set<Class<?>> TAKEN = ConcurrentHashMap.newKeySet();
 
     private final Scene scene;
     private final Thread thread = new NodeThread(this::run, THREAD_NAME);
@@ -60,18 +67,15 @@ public final class Rehearsal implements AutoCloseable
         this.scene = scene;
     }
 
-    /** Keeps all later rehearsals of this process from starting. */
-    public static void forgo()
-    {
-        IS_TAKEN.set(true);
-    }
-
-    /** Does nothing if the process has had a rehearsal, or if its JVM uses only the first compiler, which is quick. */
+    /**
+     * Does nothing if the process has had a rehearsal of this kind, or if its JVM uses only the first compiler, which
+     * is quick.
+     */
     public void start()
     {
         try
         {
-            if (!IS_TAKEN.getAndSet(true) && !System.getProperty("java.vm.info", "").contains("emulated-client"))
+            if (!System.getProperty("java.vm.info", "").contains("emulated-client") && TAKEN.add(scene.getClass()))
             {
                 thread.start();
             }
@@ -86,6 +90,11 @@ public final class Rehearsal implements AutoCloseable
     {
         pause(DELAY_NS);
         perform(ROUNDS);
+        if (isClosed)
+        {
+            // The next member or client tries again.
+            TAKEN.remove(scene.getClass());
+        }
     }
 
     void perform(final int rounds)
@@ -102,6 +111,10 @@ public final class Rehearsal implements AutoCloseable
                     playUntil(System.nanoTime() + ASK_INTERVAL_NS);
                 }
                 pause(Need.LATER == need ? ASK_INTERVAL_NS : 0);
+            }
+            if (roundCount >= rounds)
+            {
+                scene.onDone();
             }
         }
         catch (final Throwable thrown)
@@ -127,7 +140,7 @@ public final class Rehearsal implements AutoCloseable
                 nowNs = System.nanoTime();
                 givenNs += nowNs - playedNs;
             }
-            pause(Math.min(ASK_INTERVAL_NS, Math.max(givenNs, dueNs - nowNs)));
+            pause(Math.min(ASK_INTERVAL_NS, Math.max(Math.max(givenNs, nowNs - beganNs - givenNs), dueNs - nowNs)));
         }
     }
 

@@ -40,6 +40,12 @@ class RehearsalTest implements Rehearsal.Scene
     }
 
     @Override
+    public void onDone()
+    {
+        note("done");
+    }
+
+    @Override
     public void close()
     {
         note("close");
@@ -67,7 +73,7 @@ class RehearsalTest implements Rehearsal.Scene
         needs.add(Rehearsal.Need.NOW);
         new Rehearsal(this).perform(300);
         assertTrue(stepCount >= 600 && stepCount < 1200, "steps: " + stepCount);
-        assertEquals("close", calls.getLast());
+        assertEquals(List.of("done", "close"), calls.subList(calls.size() - 2, calls.size()));
     }
 
     @Test

@@ -61,7 +61,7 @@ final class IpcClientPort implements ClientPort
         ipcIdle = new IpcIdle(members, network.idleStrategy(), settings.idleStrategy(), () -> null != borrowed);
         idleStrategy = settings.hasIdleStrategy() ? settings.idleStrategy() : ipcIdle;
         // A borrowed driver is warm. With security the process must open no port that lacks it.
-        if (null == borrowed && !hasCertificate && members.length < settings.members().size())
+        if (settings.warmUp() && null == borrowed && !hasCertificate && members.length < settings.members().size())
         {
             rehearsal.start();
         }

@@ -29,12 +29,13 @@ public record LinkSettings(
     int responseStreamId,
     int termLength,
     int fragmentLimit,
-    String securityDirectoryName)
+    String securityDirectoryName,
+    boolean warmUp)
 {
     /** The settings for a connection to the running driver of another process. */
     LinkSettings asGuestOf(final String directoryName, final ErrorHandler errors)
     {
         return new LinkSettings(ports, null, false, false, directoryName, null, errors, idleStrategy, hasIdleStrategy,
-            members, streamGroup, responseChannel, responseStreamId, termLength, fragmentLimit, null);
+            members, streamGroup, responseChannel, responseStreamId, termLength, fragmentLimit, null, false);
     }
 }

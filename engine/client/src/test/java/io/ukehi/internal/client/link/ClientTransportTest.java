@@ -45,7 +45,7 @@ class ClientTransportTest
         (proxy, method, args) -> "onReopened".equals(method.getName()) ? ++reopenings : null);
     private final ClientTransport transport = new ClientTransport(
         new LinkSettings((ignored, receiver, listener) -> port, null, false, false, null, null, null, null, false,
-            List.of(endpoint(1), endpoint(2)), 0, null, 0, TermLengths.SHORT, 1, null),
+            List.of(endpoint(1), endpoint(2)), 0, null, 0, TermLengths.SHORT, 1, null, false),
         1, 0, null, handler, 0);
 
     @AfterEach

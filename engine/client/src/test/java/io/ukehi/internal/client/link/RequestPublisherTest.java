@@ -31,7 +31,7 @@ class RequestPublisherTest
     {
         final LinkSettings settings = new LinkSettings(
             (ignored, receiver, listener) -> port, null, false, false, null, null, null, null, false,
-            List.of(new ClientEndpoint(1, "aeron:ipc", 100)), 0, null, 0, TermLengths.SHORT, 1, null);
+            List.of(new ClientEndpoint(1, "aeron:ipc", 100)), 0, null, 0, TermLengths.SHORT, 1, null, false);
         try (ClientTransport transport = new ClientTransport(settings, 1, 0, null, null, 0))
         {
             IntStream.range(0, 3).forEach(i -> transport.doWork(false, 0));

@@ -83,6 +83,7 @@ public final class ClientStreams
     private final Long2LongHashMap admitted = new Long2LongHashMap(0);
     private volatile long usedLength;
     private volatile long refusedCount;
+    private long lentLength;
     private boolean hasReported;
     private long reportedNs;
 
@@ -142,6 +143,17 @@ public final class ClientStreams
     public void onMembersStreams(final long difference)
     {
         membersLength.addAndGet(difference);
+    }
+
+    /**
+     * Keeps so many bytes from the clients until the next call, if that leaves them their usual share.
+     *
+     * @return whether it does.
+     */
+    public synchronized boolean lend(final long length)
+    {
+        lentLength = limit - usedLength - length >= SharedMemory.CLIENTS_LENGTH ? length : 0;
+        return lentLength == length;
     }
 
     /** Takes the length of all the driver's files. */
@@ -226,8 +238,8 @@ public final class ClientStreams
     /** Long streams leave room for short ones, and those that only make a connection faster leave room for all. */
     private long room(final int termLength, final StreamNeed need)
     {
-        final long ofShort = limit - keptFrom(need) * SHORT_LENGTH;
-        final long ofLong = Math.min(ofShort, limit - shortOnlyLength);
+        final long ofShort = limit - lentLength - keptFrom(need) * SHORT_LENGTH;
+        final long ofLong = Math.min(ofShort, limit - lentLength - shortOnlyLength);
         final long ofAllGrowth = Math.min(ofLong / 2, Math.max(SharedMemory.CLIENTS_LENGTH, ofLong / 4));
         // The longest streams leave room for others to take their first step.
         final long ofGrowth = termLength < TermLengths.LONG ? ofAllGrowth : ofAllGrowth / 4 * 3;

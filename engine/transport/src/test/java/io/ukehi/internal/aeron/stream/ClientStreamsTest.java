@@ -63,6 +63,18 @@ class ClientStreamsTest
     }
 
     @Test
+    void shouldKeepWhatItHasLentFromTheClients()
+    {
+        assertFalse(streams.lend(LIMIT - MIB));
+        assertTrue(streams.lend(LIMIT / 2));
+        fill(TermLengths.LONG, StreamNeed.CLIENT);
+        fill(TermLengths.SHORT, StreamNeed.OPERATOR);
+        assertTrue(mappedLength - DRIVER_LENGTH <= LIMIT / 2);
+        streams.lend(0);
+        assertTrue(fill(TermLengths.SHORT, StreamNeed.CLIENT) > 0);
+    }
+
+    @Test
     void shouldCountStreamsThatHaveNoFileYet()
     {
         int count = 0;
