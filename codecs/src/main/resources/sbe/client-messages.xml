@@ -481,12 +481,15 @@
         <data name="text" id="9" type="varAscii" description="For LIST_MEMBERS: the members, separated by commas, each as ID=HOST:PEERPORT:CLIENTPORT STATE. A leader appends the member's durable index and one of the words leads, heard and silent. Last comes log:ID in hexadecimal, if the member's log id is known. For LIST_SENDERS: as many lines as fit, none after the last name; each has the name, the last number, 1 if the holder has a session and else 0, the nanoseconds since its last use, the bytes of its kept replies, and the URL-encoded description of the holder, separated by blanks. For a completed request about the state machine version: a sentence on the version in force. For other operations: what went wrong, or empty"/>
     </sbe:message>
 
-    <sbe:message name="Members" id="32" description="Sent to connected clients, after the answer to a Connect and when the members change">
+    <sbe:message name="Members" id="32" description="Sent to connected clients, after the answer to a Connect, and when the members or the causes of the limits change">
         <field name="checksum" id="1" type="Checksum"/>
         <field name="groupId" id="2" type="GroupId"/>
         <field name="clusterId" id="3" type="ClusterId"/>
         <field name="clientId" id="4" type="ClientId"/>
         <field name="index" id="5" type="int64" description="Log index of the configuration; ignore the message if the index is lower than the last one received"/>
+        <field name="stateCause" id="7" type="int64" description="What sets the limit of the state: a member's id times 256, plus the number of a LimitCause. 0 unless the sender leads"/>
+        <field name="timerCause" id="8" type="int64" description="The same for the pending timers"/>
+        <field name="keyCause" id="9" type="int64" description="The same for the request keys"/>
         <data name="endpoints" id="6" type="varAscii" description="Addresses of the members for clients: ID=HOST:PORT, separated by commas"/>
     </sbe:message>
 </sbe:messageSchema>

@@ -296,7 +296,7 @@
         <field name="keyRetentionNs" id="37" type="int64" description="How long the sender wants request keys to be kept, in nanoseconds"/>
         <field name="lowestRulesVersion" id="38" type="int32" description="Lowest state machine version that the sender runs, from 0 to rulesVersion"/>
         <field name="isOccupied" id="39" type="Flag" description="YES: the sender writes a long snapshot or catches up, so the others should write none"/>
-        <field name="snapshotRoom" id="40" type="int64" description="If the sender's disk has no room for entries, and no snapshot of its own can free it: the longest snapshot that it wants from the leader, in bytes. Otherwise 0"/>
+        <field name="limitCauses" id="40" type="uint8" description="What sets the sender's capacities for state, timers, replies and keys, in two bits each from the lowest on: 0 its memory, 1 its disk, 2 a setting"/>
         <field name="isCopy" id="102" type="Flag" description="YES: the sender's data directory is known to be a copy, and the sender has not learned the cluster's term yet"/>
     </sbe:message>
 

@@ -159,7 +159,7 @@ class ArchitectureTest
         "internal.records,      '', 'agrona'",
         "records,               'internal.records', 'agrona'",
         "typed,                 'client once push raft records statemachine table testkit internal.records " +
-            "internal.table', 'agrona'",
+            "internal.table internal.client.link', 'agrona'",
         "internal.cli.common,   'client kv partition internal.client internal.http internal.events internal.report', " +
             "'agrona picocli'",
         "internal.cli.kv,       'client codecs.client kv once push raft statemachine tap internal.cli.common " +

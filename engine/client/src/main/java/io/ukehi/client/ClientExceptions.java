@@ -3,6 +3,8 @@ package io.ukehi.client;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.internal.client.calls.Exceptions;
+import io.ukehi.internal.settings.LimitCause;
+import io.ukehi.internal.settings.LimitCauses;
 
 /** Gives the parts of the client the exceptions of the API. */
 enum ClientExceptions implements Exceptions
@@ -28,7 +30,7 @@ enum ClientExceptions implements Exceptions
     }
 
     @Override
-    public RuntimeException rejected(final ReplyCode code, final long index)
+    public RuntimeException rejected(final ReplyCode code, final long index, final LimitCauses causes)
     {
         return switch (code)
         {
@@ -41,8 +43,8 @@ enum ClientExceptions implements Exceptions
             case REJECTED_KEY_FORGOTTEN -> new KeyBarredException(code, "this request key was settled as " +
                 "forgotten, so its command is refused: find out from the state whether an earlier one was applied");
             case REJECTED_KEYS_FULL -> new CommandRejectedException(code, "the cluster's table of request keys is " +
-                "full, and nothing was applied under this key: try again when older keys have expired, or raise " +
-                "ukehi.keys.limit or lower ukehi.keys.retention on all members");
+                "full, and nothing was applied under this key: try again when older keys have expired, lower " +
+                "ukehi.keys.retention on all members, or raise the limit. " + LimitCause.explain(causes.keys()));
             default -> new CommandRejectedException(code, "the command's number is not above the last number that " +
                 "was applied for this sender, so it was not applied: continue after Sender.lastApplied()");
         };

@@ -3,6 +3,7 @@ package io.ukehi.client;
 import io.ukehi.internal.client.link.ClientAccess;
 import io.ukehi.internal.client.link.ClientPort;
 import io.ukehi.internal.client.link.LinkSettings;
+import io.ukehi.internal.settings.LimitCauses;
 
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -61,6 +62,13 @@ final class PackageAccess extends ClientAccess<ClientContext, AsyncClient>
     public BooleanSupplier beginClose(final AsyncClient client)
     {
         return client.submitter.beginClose();
+    }
+
+    @Override
+    public LimitCauses limitCauses(final AutoCloseable client)
+    {
+        return client instanceof AsyncClient async ?
+            async.submitter.limitCauses() : ((UkehiClient)client).core.limitCauses();
     }
 
     @Override

@@ -36,7 +36,7 @@ final class Results
             case REPEATED -> new Settlement.Applied(ended.index(), ended.token(), ended.reply());
             case REJECTED_KEY_BARRED -> new Settlement.NeverApplied();
             case REJECTED_KEY_FORGOTTEN -> new Settlement.Forgotten();
-            default -> throw ClientExceptions.INSTANCE.rejected(ended.code(), ended.index());
+            default -> throw ClientExceptions.INSTANCE.rejected(ended.code(), ended.index(), ended.causes());
         };
     }
 
@@ -56,7 +56,7 @@ final class Results
     {
         if (ReplyCode.COMMITTED != ended.code() && ReplyCode.REPEATED != ended.code())
         {
-            throw ClientExceptions.INSTANCE.rejected(ended.code(), ended.index());
+            throw ClientExceptions.INSTANCE.rejected(ended.code(), ended.index(), ended.causes());
         }
     }
 }

@@ -98,10 +98,10 @@ class LogReceiverTest implements LogReceiver.Link, StateMachine
         open(Position.ofIndex(1));
         sendRecord(1, LogEvent.COMMAND, 0);
         sendRecord(2, LogEvent.LOG_RULES, 0);
-        sendRecord(3, LogEvent.COMMAND, EntryRules.OLD_TIMER);
+        sendRecord(3, LogEvent.COMMAND, EntryRules.OLD_LOG);
 
         assertEquals(List.of("0 false", "0 true"), calls);
-        assertFalse(EntryRules.isOldTimer());
+        assertFalse(EntryRules.isOldLog());
     }
 
     private void open(final Position from)
@@ -193,7 +193,7 @@ class LogReceiverTest implements LogReceiver.Link, StateMachine
     public void onCommand(
         final CommandHeader header, final DirectBuffer buffer, final int offset, final int length, final Reply reply)
     {
-        calls.add(reply.buffer(1).getByte(0) + " " + EntryRules.isOldTimer());
+        calls.add(reply.buffer(1).getByte(0) + " " + EntryRules.isOldLog());
         reply.put(new byte[]{7});
         if (null != fault)
         {

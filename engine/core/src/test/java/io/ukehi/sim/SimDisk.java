@@ -52,6 +52,7 @@ public final class SimDisk implements Storage
     private SimDiskFaults faults = SimDiskFaults.NONE;
     private long operations;
     private long capacity = UNBOUNDED;
+    private long totalLength = UNBOUNDED;
     private boolean isOff;
 
     /** A creation ({@code from} is null), a rename, or a deletion ({@code to} is null) not fsynced yet. */
@@ -122,6 +123,7 @@ public final class SimDisk implements Storage
                 change.from, change.to, copies.computeIfAbsent(change.file, SimDiskFile::copy)));
         }
         next.capacity = capacity;
+        next.totalLength = totalLength;
         return next;
     }
 
@@ -136,6 +138,7 @@ public final class SimDisk implements Storage
             next.syncedNames.put(survivor.getKey(), file);
         }
         next.capacity = capacity;
+        next.totalLength = totalLength;
         return next;
     }
 
@@ -171,6 +174,7 @@ public final class SimDisk implements Storage
         next.syncedNames.putAll(syncedNames);
         next.nameChanges.addAll(nameChanges);
         next.capacity = capacity;
+        next.totalLength = totalLength;
         isOff = true;
         return next;
     }
@@ -186,6 +190,7 @@ public final class SimDisk implements Storage
             next.syncedNames.put(name, survivor);
         });
         next.capacity = capacity;
+        next.totalLength = totalLength;
         isOff = true;
         return next;
     }
@@ -328,6 +333,18 @@ public final class SimDisk implements Storage
         final SimDiskFile file = file(name);
         names.remove(name);
         nameChanges.add(new NameChange(name, null, file));
+    }
+
+    /** Sets the size of the file system, of which other programs may have a part. */
+    public void totalLength(final long bytes)
+    {
+        totalLength = bytes;
+    }
+
+    @Override
+    public long totalLength()
+    {
+        return totalLength;
     }
 
     @Override

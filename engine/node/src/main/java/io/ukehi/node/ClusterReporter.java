@@ -1,6 +1,5 @@
 package io.ukehi.node;
 
-import io.ukehi.internal.consensus.SharedLimit;
 import io.ukehi.internal.http.ClusterTimeText;
 import io.ukehi.internal.raft.ClusterListener;
 import io.ukehi.internal.raft.ClusterMemory;
@@ -15,26 +14,27 @@ import java.util.stream.Collectors;
 /** Reports mistakes with members and clusters to the error handler, each with its remedy. */
 final class ClusterReporter implements ClusterListener
 {
-    private static final String FALLS = ", and as large a disk. Otherwise the limit falls as soon as the use fits; " +
-        "\"ukehi status\" shows if it does not";
-
     private final int memberId;
     private final LongSupplier identity;
     private final Consumer<String> report;
     private final Consumer<String> warning;
+    private final Consumer<String> info;
 
     /**
      * @param identity supplies the identity of this member's cluster, or 0 if there is none.
      * @param report   receives the text of each problem.
      * @param warning  receives a text that needs no action, for the log.
+     * @param info     receives a text about no problem, for the log.
      */
     ClusterReporter(
-        final int memberId, final LongSupplier identity, final Consumer<String> report, final Consumer<String> warning)
+        final int memberId, final LongSupplier identity, final Consumer<String> report, final Consumer<String> warning,
+        final Consumer<String> info)
     {
         this.memberId = memberId;
         this.identity = identity;
         this.report = report;
         this.warning = warning;
+        this.info = info;
     }
 
     private static String members(final int[] ids)
@@ -168,52 +168,14 @@ final class ClusterReporter implements ClusterListener
     }
 
     @Override
-    public void onLittleMemory(final long capacity, final long stateLimit)
+    public void onTooSmall(final int smallId, final String lack)
     {
-        report.accept("member " + memberId + " has room for " + mebibytes(capacity) +
-            " of state, and its group may hold " + mebibytes(stateLimit) +
-            ": the member may run out of memory or disk. Give it as much as the others have " +
-            "(-XX:MaxDirectMemorySize, or -Xmx where that is not set)" + FALLS);
+        (smallId == memberId ? report : warning).accept("member " + smallId + " " + lack);
     }
 
     @Override
-    public void onLittleTimerMemory(final int capacity, final int timerLimit)
+    public void onLimit(final String text, final boolean isLow)
     {
-        if (SharedLimit.isEnough(capacity, timerLimit))
-        {
-            return;
-        }
-        report.accept("member " + memberId + " has room for " + capacity + " pending timers, and its group may hold " +
-            timerLimit + ": the member may run out of heap. Give it the heap (-Xmx) and the ukehi.timer.limit of the " +
-            "others" + FALLS);
-    }
-
-    @Override
-    public void onLittleReplyMemory(final long capacity, final long replyLimit)
-    {
-        if (SharedLimit.isEnough(capacity, replyLimit))
-        {
-            return;
-        }
-        report.accept("member " + memberId + " has room for " + mebibytes(capacity) + " of kept replies, and its " +
-            "group may keep " + mebibytes(replyLimit) + ": the member may run out of heap. Give it the heap (-Xmx) " +
-            "of the others" + FALLS);
-    }
-
-    @Override
-    public void onLittleKeyMemory(final long capacity, final long keyLimit)
-    {
-        if (SharedLimit.isEnough(capacity, keyLimit))
-        {
-            return;
-        }
-        report.accept("member " + memberId + " has planned for " + mebibytes(capacity) + " of request keys, and its " +
-            "group may keep " + mebibytes(keyLimit) + ": the member may take more memory than it has planned. Give " +
-            "all members the same " + NodeContext.KEYS_LIMIT_PROP_NAME + FALLS);
-    }
-
-    private static String mebibytes(final long bytes)
-    {
-        return String.format(Locale.ROOT, "%.1f MiB", bytes / (double)(1 << 20));
+        (isLow ? warning : info).accept("the group " + text);
     }
 }

@@ -279,8 +279,8 @@ final class MemberChanges
                     "machine version " + raft.configuration().rulesVersion() + ", which is in force: it stays a " +
                     "learner. Start it with the build of the other members");
                 case NEWCOMER_TOO_SMALL -> end(AdminCode.NOT_CAUGHT_UP, Arrays.stream(inFlight.voters())
-                    .filter(id -> !before.isVoter(id) && null != raft.lackOf(id))
-                    .mapToObj(id -> "member " + id + " stays a learner, because it " + raft.lackOf(id))
+                    .filter(id -> !before.isVoter(id) && null != raft.limits().lackOf(id))
+                    .mapToObj(id -> "member " + id + " stays a learner, because it " + raft.limits().lackOf(id))
                     .collect(Collectors.joining(". ")));
                 case QUORUM_IN_DOUBT -> end(AdminCode.WOULD_LOSE_QUORUM,
                     "most of " + named(Arrays.stream(inFlight.voters())) +

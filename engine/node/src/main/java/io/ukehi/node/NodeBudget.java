@@ -8,9 +8,9 @@ import io.ukehi.internal.connection.MessageSender;
 import io.ukehi.internal.connection.TermLengths;
 import io.ukehi.internal.os.MachineLimits;
 import io.ukehi.internal.replica.BackupStream;
-import io.ukehi.internal.replica.MemberRoom;
 import io.ukehi.internal.replica.ReplicaLimits;
 import io.ukehi.internal.replica.Room;
+import io.ukehi.internal.replica.RoomPlan;
 import io.ukehi.internal.replica.Streams;
 import io.ukehi.internal.settings.KeyRoom;
 import io.ukehi.internal.shm.DriverDirectory;
@@ -52,6 +52,9 @@ final class NodeBudget
 
     /** Each reader of a snapshot has up to three buffers for a record, and the other sources share three. */
     private static final int SOURCE_BUFFERS = 3 * (BackupStream.LIMIT + 1);
+
+    /** The note beside a snapshot has the journal of events with its names. It is on the heap until it is written. */
+    private static final long NOTE_LENGTH = EventJournal.MAX_LENGTH + MIB;
 
     /** The tables of skipped commands, of topics and of senders' names, and the journal of events with its names. */
     private static final long TABLES_LENGTH = 47 * MIB / 4 + EventJournal.MAX_LENGTH + MIB;
@@ -112,8 +115,10 @@ final class NodeBudget
     final int clients;
     final int timerLimit;
     final long keptRepliesLength;
-    final long keysLimit;
-    final MemberRoom.Plan room;
+    final RoomPlan plan;
+    /** The capacities on the disk as it is at the start. */
+    final Room room;
+    final long diskShare;
     final long requestPoolLength;
     final long replyPoolLength;
     final long subscriberPoolLength;
@@ -127,7 +132,6 @@ final class NodeBudget
     private final Machine machine;
     private final long driverLength;
     private final long membersLength;
-    private final boolean isLimitedByDisk;
 
     NodeBudget(final NodeContext context, final Machine machine)
     {
@@ -142,13 +146,16 @@ final class NodeBudget
         membersLength = isExternal ? 0 : SharedMemory.membersLength(context.parts.driverSettings(), lengthPerPeer);
         final long leastKeysLimit = 0 != context.keysLimit() ? context.keysLimit() : Math.max(1, heap / 16 / MIB) * MIB;
         final long spare = machine.memory - lengthWithoutClients(leastKeysLimit);
-        streamsLength = isExternal ? 0 : streamsLength(lengthPerPeer, spare);
         final boolean isKeysLimitSet = 0 != context.keysLimit();
-        final long keysInMemory = isKeysLimitSet ? leastKeysLimit : Math.max(leastKeysLimit, keysLimitIn(spare));
+        final long keys = isKeysLimitSet ? leastKeysLimit : keysLimitIn(spare, leastKeysLimit);
+        final long forStreams = Math.min(spare / 2, machine.memory - lengthWithoutClients(keys));
+        streamsLength = isExternal ? 0 : streamsLength(lengthPerPeer, forStreams);
         final long byStreams = isExternal ? Long.MAX_VALUE : ClientStreams.placesIn(streamsLength) / context.groups();
-        clients = Math.clamp(Math.min(heap / 4 / CLIENT_LENGTH, byStreams), 1, context.sessionLimit());
+        final int byHeap = Math.clamp(heap / 4 / CLIENT_LENGTH, 1, context.sessionLimit());
+        clients = Math.clamp(byStreams, 1, byHeap);
 
-        final long rest = Math.max(heap / 8, heap - fixedHeapLength() - heapForClients());
+        // No capacity may depend on the free shared memory.
+        final long rest = Math.max(heap / 8, heap - fixedHeapLength() - heapForClients(byHeap));
         keptRepliesLength = Math.min(MAX_KEPT_REPLIES_LENGTH, rest / 8);
         timerLimit = 0 != context.timerLimit() ? context.timerLimit() :
             Math.clamp(rest / 4 / Timers.MAX_HEAP_LENGTH, 1, MAX_TIMER_LIMIT);
@@ -156,34 +163,27 @@ final class NodeBudget
         replyPoolLength = poolLength(rest, frontend.maxReplyMessageLength());
         subscriberPoolLength = poolLength(rest, RECORD_OVERHEAD + longestMessage());
 
-        final long state = context.stateMachine().stateCapacity();
-        final long diskLength = machine.disk / context.groups();
-        final long wholeLength = Room.snapshotLengthFor(diskLength, context.segmentLength());
-        final long snapshotLength = wholeLength - Math.min(context.pushRetention(), wholeLength / 8);
-        // The clients' streams seldom take their share, so keys that exist may have most of it.
-        final long furtherKeys = isKeysLimitSet ? 0 : Keys.limitFor(Math.max(0, spare) / 4 * 3) / context.groups();
-        final long mostTimers = 0 != context.timerLimit() ? timerLimit : Math.min(MAX_TIMER_LIMIT, timerLimit * 3L / 2);
-        final Room inMemory = new Room(state, timerLimit, keptRepliesLength, keysInMemory);
-        room = new MemberRoom.Plan(inMemory.within(snapshotLength, isKeysLimitSet),
-            new Room(state, mostTimers, keptRepliesLength, leastKeysLimit + furtherKeys), diskLength, snapshotLength,
+        plan = new RoomPlan(new Room(context.stateMachine().stateCapacity(), timerLimit, keptRepliesLength, keys),
+            0 != context.timerLimit(), isKeysLimitSet, context.pushRetention(), NOTE_LENGTH, context.segmentLength(),
             context.groups(), context.reservedDisk);
-        keysLimit = room.planned().keys();
-        isLimitedByDisk = !inMemory.equals(room.planned());
+        room = plan.on(machine.disk);
+        diskShare = plan.shareOf(machine.disk);
     }
 
     /**
-     * The keys get up to a quarter of the memory that nothing else needs, and the clients' streams up to a half. The
-     * limit is a power of two, so that similar machines have the same one.
+     * The keys get up to a quarter of the machine's memory, so that a larger heap or state seldom lowers their limit.
+     * That is a power of two, so that similar machines have the same one. They leave the clients' streams a quarter of
+     * the memory that nothing else needs.
      */
-    private long keysLimitIn(final long spare)
+    private long keysLimitIn(final long spare, final long least)
     {
         // A state machine that names no capacity may still fill the direct memory, by default as much as the heap.
-        final long unplanned = Long.MAX_VALUE == context.stateMachine().stateCapacity() ? machine.heap : 0;
-        // A limit of shared memory that the user has set may give the streams more than their half.
-        final long assigned = 0 == context.sharedMemoryLimit() ? 0 : streamsLength;
-        final long length = Math.min((spare - unplanned) / 4, spare - unplanned - assigned);
-        final long limit = Math.min(MAX_DEFAULT_KEYS_LIMIT, Keys.limitFor(Math.max(0, length)));
-        return Long.MAX_VALUE == machine.memory ? 0 : Long.highestOneBit(limit / context.groups());
+        final long free = spare - (Long.MAX_VALUE == context.stateMachine().stateCapacity() ? machine.heap : 0);
+        final long assigned = Math.max(0, context.sharedMemoryLimit() - driverLength - membersLength);
+        final long further = Keys.limitFor(Math.max(0, free - Math.max(free / 4, assigned))) / context.groups();
+        final long share = Math.min(MAX_DEFAULT_KEYS_LIMIT, Keys.limitFor(machine.memory / 4)) / context.groups();
+        return Long.MAX_VALUE == machine.memory ?
+            least : Math.clamp(Long.highestOneBit(share), least, least + further / MIB * MIB);
     }
 
     /** A pool holds at least two long messages, so that one slow client does not hold up all others. */
@@ -192,7 +192,7 @@ final class NodeBudget
         return Math.max(heap / 40, 2L * BufferPool.capacityFor(longestMessage));
     }
 
-    private long streamsLength(final long lengthPerPeer, final long spare)
+    private long streamsLength(final long lengthPerPeer, final long memory)
     {
         final long least = ClientStreams.lengthFor(context.groups());
         if (0 != context.sharedMemoryLimit())
@@ -202,7 +202,7 @@ final class NodeBudget
         final long free = machine.sharedFree - driverLength - membersLength;
         // A member that restarts has its old and its new streams for some seconds.
         final long byDirectory = free - (0 == membersLength ? free / 16 : Math.min(lengthPerPeer, free / 4));
-        final long byMemory = Math.max(SharedMemory.CLIENTS_LENGTH, spare / 2);
+        final long byMemory = Math.max(SharedMemory.CLIENTS_LENGTH, memory);
         final long busyClientLength = 2 * TermLengths.streamLength(TermLengths.LONG);
         final long wanted = 2L * context.groups() * context.sessionLimit() * busyClientLength;
         return Math.max(least, Math.min(Math.min(byDirectory, byMemory), Math.max(AMPLE_STREAMS_LENGTH, wanted)));
@@ -228,7 +228,7 @@ final class NodeBudget
         final long embeddedReply = context.maxReplyLength();
         return 2L * context.pushRetention() + Streams.LIMIT * SUBSCRIPTION_LENGTH +
             ClientFrontendConfig.HELD_QUERIES_LENGTH + (long)SOURCE_BUFFERS * longestMessage() + TABLES_LENGTH +
-            ReplicaLimits.pendingHeapLength(context.pendingLimit()) + slowAnswers + embeddedReply;
+            NOTE_LENGTH + ReplicaLimits.pendingHeapLength(context.pendingLimit()) + slowAnswers + embeddedReply;
     }
 
     /** The rings of the kept replies have some slack, and a snapshot copies them. */
@@ -237,9 +237,9 @@ final class NodeBudget
         return keptRepliesLength * 9 / 4 + 2L * context.maxReplyLength();
     }
 
-    private long heapForClients()
+    private long heapForClients(final int count)
     {
-        final int places = clients + ClientFrontendConfig.SPARE_PLACES;
+        final int places = count + ClientFrontendConfig.SPARE_PLACES;
         return places * CLIENT_LENGTH + ClientStreams.streamsFor(0) * STREAM_LENGTH;
     }
 
@@ -256,7 +256,8 @@ final class NodeBudget
     /** Most heap that one group takes without its state machine. */
     long heapLength()
     {
-        return heapForClients() + heapForLongMessages() + heapForReplies() + heapForTimers() + fixedHeapLength();
+        return heapForClients(clients) + heapForLongMessages() + heapForReplies() + heapForTimers() +
+            fixedHeapLength();
     }
 
     /** A state that has a limit needs as much again for the values that a snapshot has not written yet. */
@@ -293,7 +294,7 @@ final class NodeBudget
     /** Most memory that the process takes. */
     long totalLength()
     {
-        return lengthWithoutClients(keysLimit) + streamsLength;
+        return lengthWithoutClients(room.keys()) + streamsLength;
     }
 
     /** Null with an external media driver. */
@@ -313,22 +314,22 @@ final class NodeBudget
         final List<String> lines = new ArrayList<>(List.of(
             "takes " + clientsText() + each + ", and at most " + mib(totalLength()) + " MiB of memory",
             "heap" + each + ": " + mib(heapLength()) + " of " + mib(heap) +
-            " MiB (clients " + mib(heapForClients()) + ", long messages " + mib(heapForLongMessages()) +
+            " MiB (clients " + mib(heapForClients(clients)) + ", long messages " + mib(heapForLongMessages()) +
             ", kept replies " + mib(heapForReplies()) + ", " + timerLimit + " timers " + mib(heapForTimers()) +
             ", other " + mib(fixedHeapLength()) + ")" +
             (heapLength() < heap ? ", and the rest is the state machine's" : ""),
             "direct memory" + each + ": " + mib(directLength(context) + stateLength()) + " MiB (queues " +
             mib(directLength(context)) + ", state " + mib(stateLength()) + "), and beside it " + mib(logLength()) +
                 " MiB for the log, up to " + mib(indexLength()) + " MiB for the state's index and copies, and up to " +
-                mib(keysLength(keysLimit)) + " MiB for " + mib(keysLimit) + " MiB of request keys",
+                mib(keysLength(room.keys())) + " MiB for " + mib(room.keys()) + " MiB of request keys",
             0 == streamsLength ? "shared memory: the external media driver decides" :
             "shared memory: " + mib(sharedLength()) + " MiB (media driver " + mib(driverLength) + ", members " +
             mib(membersLength) + ", clients " + mib(streamsLength) + ")",
             "TCP ports: at most " + TcpLimits.MACHINE.threads(true, true) + " threads and " +
             TcpLimits.MACHINE.descriptors(true, true) + " descriptors",
-            "request keys" + each + ": room for " + KeyRoom.describe(Keys.limitOfCommands(keysLimit),
+            "request keys" + each + ": room for " + KeyRoom.describe(Keys.limitOfCommands(room.keys()),
             TimeUnit.NANOSECONDS.toSeconds(context.keysRetentionNs()), KeyRoom.USUAL_KEY_LENGTH)));
-        if (isLimitedByDisk)
+        if (!room.equals(plan.inMemory()))
         {
             lines.add("disk: " + describeDisk() + each);
         }
@@ -337,10 +338,9 @@ final class NodeBudget
 
     private String describeDisk()
     {
-        final Room planned = room.planned();
         return mib(machine.disk) + " MiB, which holds snapshots of only " +
-            (Long.MAX_VALUE == planned.state() ? "" : mib(planned.state()) + " MiB of state, ") + mib(planned.keys()) +
-            " MiB of request keys, " + mib(planned.replies()) + " MiB of replies and " + planned.timers() + " timers";
+            (Long.MAX_VALUE == room.state() ? "" : mib(room.state()) + " MiB of state, ") + mib(room.keys()) +
+            " MiB of request keys, " + mib(room.replies()) + " MiB of replies and " + room.timers() + " timers";
     }
 
     private String clientsText()
@@ -380,10 +380,10 @@ final class NodeBudget
                 (0 != context.timerLimit() ? NodeContext.TIMER_LIMIT_PROP_NAME + ", " : "") +
                 NodeContext.PUSH_RETENTION_PROP_NAME + ", or the longest command and reply");
         }
-        if (keysLimit < context.keysLimit() || room.planned().timers() < context.timerLimit())
+        if (room.keys() < context.keysLimit() || room.timers() < context.timerLimit())
         {
             warnings.add("has a disk of " + describeDisk() + ". Give it a larger disk, or lower " +
-                (keysLimit < context.keysLimit() ?
+                (room.keys() < context.keysLimit() ?
                 NodeContext.KEYS_LIMIT_PROP_NAME : NodeContext.TIMER_LIMIT_PROP_NAME));
         }
         if (clients < context.sessionLimit())

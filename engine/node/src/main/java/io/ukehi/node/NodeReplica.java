@@ -57,7 +57,7 @@ final class NodeReplica
             context.stateMachine(), context.parts.replicaLimits().with(context.parts.checkPolicy(clock)), events)
             .timedBy(clock, CycleBudget.quantumNs(config.heartbeatIntervalNs, context.groups()))
             .forDecider(context.dataDirectoryName(), NodeContext.UNSET == context.snapshotEntries());
-        replica.room().plan(context.budget().room);
+        replica.room().plan(context.budget().plan);
         if (null != archive)
         {
             archive.feedFrom(replica, storage.start, config);
@@ -65,7 +65,7 @@ final class NodeReplica
         final Raft raft = replica.raft();
         final ClusterReporter reporter = new ClusterReporter(
             memberId, raft::clusterIdentity, text -> nodeEvents.errors.onError(new ClusterException(text)),
-            nodeEvents::warn);
+            nodeEvents::warn, nodeEvents::info);
         replica.cluster(directory.cluster(), reporter);
         if (0 == raft.configurationIndex())
         {

@@ -86,6 +86,9 @@ record ServedNode(
         long clusterIdentity;
         /** Null unless the member is too small for its cluster. */
         String lack;
+        /** What a leader says about the limits; empty unless the report has a digest. */
+        List<String> limits = List.of();
+        long missingDiskLength;
 
         /**
          * @param hasDigest whether the report needs it. A digest may be slow, and probes come every few seconds.
@@ -100,7 +103,7 @@ record ServedNode(
         }
 
         /** Duty-cycle thread, after it has set the counters. */
-        void fill(final NodeCounters counters, final Replica replica)
+        void fill(final int memberId, final NodeCounters counters, final Replica replica)
         {
             for (int i = 0; i < KINDS.length; i++)
             {
@@ -109,7 +112,9 @@ record ServedNode(
             final Raft raft = replica.raft();
             stateDigest = hasDigest ? replica.stateDigest() : 0;
             clusterIdentity = raft.clusterIdentity();
-            lack = replica.room().lack();
+            lack = raft.limits().lackOf(memberId);
+            limits = hasDigest ? replica.room().describeLimits() : limits;
+            missingDiskLength = replica.room().missingLength();
             for (int i = 0; i < memberIds.length; i++)
             {
                 memberIndexes[i] = raft.matchIndex(memberIds[i]);
@@ -224,9 +229,9 @@ record ServedNode(
         {
             return "the member does not answer";
         }
-        if (storage.log.isFull())
+        if (report.missingDiskLength > 0)
         {
-            return "the member's disk is full: make room for its data directory";
+            return "the member's disk is full: its data directory needs " + report.missingDiskLength + " more bytes";
         }
         final String refused = null == aeron.security ? null : aeron.security.credentials().ownFault();
         if (null != refused)
@@ -291,7 +296,7 @@ record ServedNode(
             return null;
         }
         final Report report = new Report(hasDigest, memberIds);
-        agent.execute(replica -> report.fill(counters, replica));
+        agent.execute(replica -> report.fill(context.memberId(), counters, replica));
         sleeper.wake();
         return report.await(REPORT_TIMEOUT_NS) ? report : null;
     }
@@ -315,7 +320,9 @@ record ServedNode(
             status.put(STATUS_NAMES.get(kind.ordinal()), report.get(kind));
         }
         status.put("role", nameOf(NodeRole.get((short)report.get(NodeCounters.Kind.ROLE))));
-        status.put("isDiskFull", storage.log.isFull());
+        status.put("isDiskFull", report.missingDiskLength > 0);
+        status.put("missingDiskBytes", report.missingDiskLength);
+        status.put("limits", report.limits);
         if (null != report.lack)
         {
             status.put("tooSmall", report.lack);

@@ -15,7 +15,7 @@ class ClusterReporterTest
     void shouldNameAClusterAsCommandsDo()
     {
         final List<String> reports = new ArrayList<>();
-        new ClusterReporter(1, () -> 0xBCL, reports::add, reports::add)
+        new ClusterReporter(1, () -> 0xBCL, reports::add, reports::add, reports::add)
             .onForeignCluster(3, 0x1234L, "host3:9001");
         assertEquals(1, reports.size());
         assertTrue(reports.get(0).startsWith("member 3 at host3:9001 belongs to cluster 0000000000001234, and member " +
@@ -26,25 +26,11 @@ class ClusterReporterTest
     void shouldNameTheListToWriteWhenTheClusterHasOutgrownTheSettings()
     {
         final List<String> reports = new ArrayList<>();
-        final ClusterReporter reporter = new ClusterReporter(1, () -> 1, reports::add, reports::add);
+        final ClusterReporter reporter = new ClusterReporter(1, () -> 1, reports::add, reports::add, reports::add);
         final Configuration alone = Configuration.NONE.plusVoter(1, "a:1:2");
         reporter.onLoneSettings(alone);
         reporter.onLoneSettings(alone.plusVoter(2, "b:1:2"));
         assertEquals(1, reports.size());
         assertTrue(reports.get(0).endsWith("ukehi.members=1=a:1:2,2=b:1:2"), reports.get(0));
-    }
-
-    @Test
-    void shouldReportTooLittleHeapOnlyBeyondTheDifferenceBetweenReleases()
-    {
-        final List<String> reports = new ArrayList<>();
-        final ClusterReporter reporter = new ClusterReporter(1, () -> 1, reports::add, reports::add);
-        reporter.onLittleTimerMemory(1500, 1600);
-        reporter.onLittleReplyMemory(15 << 20, 16 << 20);
-        assertEquals(List.of(), reports);
-
-        reporter.onLittleTimerMemory(1499, 1600);
-        reporter.onLittleReplyMemory(14 << 20, 16 << 20);
-        assertEquals(2, reports.size());
     }
 }

@@ -9,15 +9,16 @@ import java.util.Objects;
 
 /**
  * Runs the simulator, from a test with {@link #check} or from the command line with {@code --seed N [--seeds N]
- * [--events N] [--trace | --digest | --mix-ups | --upgrades | --procedures]}. The command line runs each seed as a
- * cluster with faults ({@link World}), and then its small simulations. The last three options run only one of these.
+ * [--events N] [--trace | --digest | --mix-ups | --upgrades | --procedures | --sizes]}. The command line runs each
+ * seed as a cluster with faults ({@link World}), and then its small simulations. The last four options run only one of
+ * these.
  */
 public final class Simulate
 {
     private static final int LAST_LINES = 50;
     private static final List<String> WITH_NUMBER = List.of("--seed", "--seeds", "--events");
     /** Each of these options runs the small simulation of that name alone. */
-    private static final List<String> PARTS = List.of("--mix-ups", "--upgrades", "--procedures");
+    private static final List<String> PARTS = List.of("--mix-ups", "--upgrades", "--procedures", "--sizes");
 
     private Simulate()
     {

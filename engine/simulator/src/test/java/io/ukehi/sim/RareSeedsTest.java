@@ -29,14 +29,6 @@ class RareSeedsTest
         "PROCEDURES, 246228572119889, a late introduction names the run of a member's former directory",
         "PROCEDURES, 71282491844060, the files that three starts have set aside fill a tight disk",
         "REBOOTS, 82818612763280, a leader skips snapshots by the state's stated size but not by their length",
-        "SIZES, 73007194, spare segments take the room of a snapshot from the leader",
-        "SIZES, 75002716, a burst of keys is in flight when a member with a small default has caught up",
-        "SIZES, 76001278, only a follower's own snapshot can make room for that of the leader",
-        "SIZES, 79003718, a learner's shared disk holds its small default for keys but not the cluster's use",
-        "SIZES, 44046843273970, the log takes the room of a snapshot that has given way to the leader's",
-        "SIZES, 71282491843498, the voter with the smallest shared disk restarts while the keys are near their limit",
-        "SIZES, 245515664514342, another program frees the disk of a member that is behind",
-        "SIZES, 278712855196958, a follower has room neither for its snapshot nor for the entries that expire its keys",
         "UPGRADES, 73001093, a snapshot replaces the state of a member that is about to stop"})
     void shouldViolateNoRule(final SmallSimulation kind, final long seed, final String situation)
     {
@@ -49,7 +41,6 @@ class RareSeedsTest
     @CsvSource({
         "73007427, a client sends a burst while a datagram is longer than the longest message",
         "121002805, users send bursts to members that are far apart and accept one command at a time",
-        "52058780511460, each term ends before a small follower has declined a long snapshot often enough",
         "165435707566819, a client's machine gets a new address just before the client first reaches the leader",
         "200914234252119, a follower answers a delayed offer of a snapshot after it has answered a later one",
         "243206998088387, only bars have expired, and a change of leader has stopped their time",

@@ -744,7 +744,8 @@ public final class KvClient
         final int status = reply.status();
         if (status != expected && status != orElse)
         {
-            throw new KvException(status, KvStatus.explain(status));
+            throw new KvException(status, KvStatus.explain(
+                status, ClientAccess.of(ClientContext.class, AsyncClient.class).limitCauses(client).state()));
         }
         return status;
     }

@@ -112,7 +112,7 @@ public final class KvStateMachine implements StateMachine
      * Creates a store with a given limit.
      *
      * @param maxUsedBytes the limit of {@link #usedBytes()}, 0 or more. {@link #UNBOUNDED} sets no limit, but then a
-     *                     node stops when it runs out of memory. The lowest limit of all members applies. If a cluster
+     *                     node stops when it runs out of memory. The voters agree on one limit. If a cluster
      *                     is upgraded from a version whose members do not agree on a limit, all members must have the
      *                     same limit until each has taken a snapshot after the upgrade.
      */

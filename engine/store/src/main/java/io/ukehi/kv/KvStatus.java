@@ -1,5 +1,7 @@
 package io.ukehi.kv;
 
+import io.ukehi.internal.settings.LimitCause;
+
 /** How a command of the key-value store ended: the first byte of every reply. Values are never reused. */
 public final class KvStatus
 {
@@ -46,14 +48,19 @@ public final class KvStatus
         return status >= 0 && status < NAMES.length ? NAMES[status] : "UNKNOWN(" + status + ")";
     }
 
-    /** What a refusal means and what can be done, for messages to people. */
-    static String explain(final int status)
+    /**
+     * What a refusal means and what can be done, for messages to people.
+     *
+     * @param limitCause what sets the store's limit, as a code of {@link LimitCause}.
+     */
+    static String explain(final int status, final long limitCause)
     {
         return switch (status)
         {
             case TOO_LARGE -> "a key has 1 to " + KvCodec.MAX_KEY_LENGTH + " bytes and a value at most " +
                 KvCodec.MAX_VALUE_LENGTH;
-            case FULL -> "the store is full: delete keys to make room, or give all members more memory";
+            case FULL -> "the store is full: delete keys to make room, or raise its limit. " +
+                LimitCause.explain(limitCause);
             case HELD -> "the command would change a lock that is held: take another key, or break the lock with " +
                 "\"ukehi delete --lock\"";
             case NOT_A_LOCK -> "there is a value under this key, so it cannot be a lock: delete the value, or take " +

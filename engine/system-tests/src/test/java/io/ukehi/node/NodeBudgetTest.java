@@ -90,17 +90,35 @@ class NodeBudgetTest
     }
 
     @ParameterizedTest
-    @CsvSource({"1024, 1, 32", "2048, 1, 64", "8192, 1, 512", "8100, 1, 512", "24000, 1, 2048", "24000, 4, 512",
+    @CsvSource({"1024, 1, 32", "2048, 1, 128", "8192, 1, 512", "8100, 1, 512", "24000, 1, 2048", "24000, 4, 512",
         "4000000, 1, 2048"})
     void shouldGiveRequestKeysTheMemoryThatIsLeft(final long memoryMib, final int groups, final long keysMib)
     {
         context.groups(groups);
         final NodeBudget budget = budget(512, memoryMib, 512);
-        assertEquals(keysMib * MIB, budget.keysLimit);
+        assertEquals(keysMib * MIB, budget.room.keys());
         assertTrue(memoryMib < 2048 || budget.totalLength() <= memoryMib * MIB);
 
         context.keysLimit(MIB);
-        assertEquals(MIB, budget(512, memoryMib, 512).keysLimit);
+        assertEquals(MIB, budget(512, memoryMib, 512).room.keys());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"64, 512", "2048, 512", "3040, 256"})
+    void shouldLowerTheKeysForALargerStateOnlyIfTheMemoryDoesNotHoldBoth(final long stateMib, final long leastKeysMib)
+    {
+        context.stateMachine(new KvStateMachine(stateMib * MIB));
+        final NodeBudget budget = budget(512, 8_192, 4_096);
+
+        assertTrue(budget.room.keys() >= leastKeysMib * MIB * 7 / 8, budget.describe()::toString);
+        assertEquals(List.of(), budget.warnings());
+    }
+
+    @Test
+    void shouldPlanTheSameCapacitiesWhateverSharedMemoryIsFree()
+    {
+        context.sessionLimit(1_000);
+        assertEquals(budget(512, 8_192, 4_096).room, budget(512, 8_192, 200).room);
     }
 
     @Test
@@ -131,7 +149,7 @@ class NodeBudgetTest
         context.groups(groups).keysLimit(keysMib * MIB);
         final NodeBudget budget =
             new NodeBudget(context, new NodeBudget.Machine(2048 * MIB, 32_768 * MIB, 4096 * MIB, diskMib * MIB));
-        final Room room = budget.room.planned();
+        final Room room = budget.room;
 
         assertTrue(2 * groups * (room.state() + room.keys() + room.replies() + 16 * room.timers()) < diskMib * MIB);
         assertTrue(budget.describe().getLast().startsWith("disk: " + diskMib + " MiB"));

@@ -75,10 +75,11 @@ class StateLimitTest
             assertEquals(List.of(), cluster.errors());
 
             cluster.stop(3);
-            capacities[3] = LEAST - 1;
+            capacities[3] = LEAST / 2;
             cluster.start(3);
             Await.await(() -> cluster.errors().stream().anyMatch(
                 error -> error.getMessage().startsWith("member 3 has room for ")));
+            assertEquals(LEAST, cluster.awaitLeader().counter(NodeCounters.Kind.STATE_LIMIT));
             assertEquals(KvStatus.FULL, statusOf(TestCluster.put(cluster.awaitLeader(), "another", VALUE)));
         }
     }

@@ -176,8 +176,7 @@ class TimerLimitTest
             awaitAll(cluster, NodeCounters.Kind.TIMER_LIMIT, 10);
             assertEquals(0, fill(cluster.node(1)));
             assertEquals(30, cluster.node(1).counter(NodeCounters.Kind.TIMER_COUNT));
-            assertTrue(cluster.errors().getFirst().getMessage().startsWith(
-                "member 1 has room for 10 pending timers, and its group may hold 30"), cluster.errors()::toString);
+            assertEquals(List.of(), cluster.errors(), "the limit of a sole voter follows it at once");
         }
     }
 }

@@ -48,7 +48,11 @@ public class RefusedException extends RuntimeException
         UNKNOWN
     }
 
+    /** A machine may put the words into its reply, so they must be the same on all members, and in each replay. */
     static final RefusedException STATE_LIMIT = new RefusedException(Reason.STATE_LIMIT,
+        "the state would exceed the limit on which the members have agreed: remove rows, or raise the limit. A " +
+        "voter's memory or disk sets it, and \"ukehi status\" says which");
+    static final RefusedException OLD_STATE_LIMIT = new RefusedException(Reason.STATE_LIMIT,
         "the state would exceed the limit on which the members have agreed: remove rows, or give all members more " +
         "direct memory");
     static final RefusedException KEY_TOO_LONG = new RefusedException(Reason.KEY_TOO_LONG,

@@ -1,5 +1,7 @@
 package io.ukehi.typed;
 
+import io.ukehi.internal.settings.LimitCause;
+import io.ukehi.internal.settings.LimitCauses;
 import io.ukehi.once.KeyedReply;
 import io.ukehi.once.Settlement;
 import io.ukehi.records.Codec;
@@ -52,6 +54,12 @@ final class Envelope
     /** Returns the value of a reply, or throws its refusal. */
     static <R> R open(final byte[] reply, final Codec<R> codec)
     {
+        return open(reply, codec, LimitCauses.UNKNOWN);
+    }
+
+    /** @param causes explain a refusal at a limit. */
+    static <R> R open(final byte[] reply, final Codec<R> codec, final LimitCauses causes)
+    {
         if (0 == reply.length)
         {
             throw new MalformedBytesException("the reply is empty: connect to a cluster that runs a TypedMachine");
@@ -63,12 +71,13 @@ final class Envelope
         }
         final int code = Byte.toUnsignedInt(reply[0]);
         final Reason reason = code <= REASONS.size() ? REASONS.get(code - 1) : Reason.UNKNOWN;
-        throw new Refused(reason, explain(reason, new String(reply, HEAD_LENGTH, length, UTF_8)));
+        throw new Refused(reason, explain(reason, new String(reply, HEAD_LENGTH, length, UTF_8), causes));
     }
 
-    static <R> TypedReply<R> open(final KeyedReply reply, final Codec<R> codec)
+    static <R> TypedReply<R> open(final KeyedReply reply, final Codec<R> codec, final LimitCauses causes)
     {
-        return new TypedReply<>(reply.index(), reply.fencingToken(), open(reply.reply(), codec), reply.isRepeated());
+        return new TypedReply<>(
+            reply.index(), reply.fencingToken(), open(reply.reply(), codec, causes), reply.isRepeated());
     }
 
     static <R> TypedSettlement<R> open(final Settlement settlement, final Codec<R> codec)
@@ -89,7 +98,7 @@ final class Envelope
         }
     }
 
-    private static String explain(final Reason reason, final String text)
+    private static String explain(final Reason reason, final String text, final LimitCauses causes)
     {
         return switch (reason)
         {
@@ -99,12 +108,13 @@ final class Envelope
             case NOT_ENCODABLE -> "the state machine cannot encode " + text + ". Look for null, a limit of the " +
                 "record format, or a tag whose version is not in force; TypedTester names the component";
             case STATE_LIMIT -> "the state would exceed the limit on which the members have agreed: remove rows, or " +
-                "give all members more direct memory";
+                "raise the limit. " + LimitCause.explain(causes.state());
             case KEY_TOO_LONG -> "a key of a table is too long: use a shorter key, such as a hash";
             case VALUE_TOO_LONG -> "a value of a table is too long: split it into several rows";
             case WRITE_LIMIT -> "the command writes too much: spread the work over several commands or timers";
             case REPLY_TOO_LONG -> "the reply or a message would be longer than 1,023 KiB: ask for less at a time";
-            case TIMER_LIMIT -> "too many timers are pending: try later, or raise ukehi.timer.limit on all members";
+            case TIMER_LIMIT -> "too many timers are pending: try later, or raise the limit. " +
+                LimitCause.explain(causes.timers());
             case TOPIC_LIMIT -> "the cluster has the maximum number of topics: publish on one that exists";
             case UNKNOWN -> "the cluster has refused for a reason that only a newer client can name: " + text;
         };

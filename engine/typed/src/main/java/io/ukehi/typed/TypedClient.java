@@ -2,8 +2,10 @@ package io.ukehi.typed;
 
 import io.ukehi.client.AsyncClient;
 import io.ukehi.client.AsyncSubscription;
+import io.ukehi.client.ClientContext;
 import io.ukehi.client.CommandReply;
 import io.ukehi.client.QueryAnswer;
+import io.ukehi.internal.client.link.ClientAccess;
 import io.ukehi.once.KeyedReply;
 import io.ukehi.once.RequestKey;
 import io.ukehi.once.Sender;
@@ -42,6 +44,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class TypedClient<C, Q, R>
 {
+    private static final ClientAccess<ClientContext, AsyncClient> ACCESS =
+        ClientAccess.of(ClientContext.class, AsyncClient.class);
+
     private final AsyncClient client;
     private final Codec<C> commands;
     private final Codec<Q> queries;
@@ -209,7 +214,7 @@ public final class TypedClient<C, Q, R>
      */
     public R decode(final byte[] reply)
     {
-        return Envelope.open(reply, replies);
+        return Envelope.open(reply, replies, ACCESS.limitCauses(client));
     }
 
     private TypedReply<R> reply(final CommandReply reply)
@@ -219,7 +224,7 @@ public final class TypedClient<C, Q, R>
 
     private TypedReply<R> keyed(final KeyedReply reply)
     {
-        return Envelope.open(reply, replies);
+        return Envelope.open(reply, replies, ACCESS.limitCauses(client));
     }
 
     private TypedSettlement<R> settlement(final Settlement settlement)

@@ -1,5 +1,6 @@
 package io.ukehi.typed;
 
+import io.ukehi.internal.settings.LimitCauses;
 import io.ukehi.once.RequestKey;
 import io.ukehi.records.Codec;
 import io.ukehi.records.Schema;
@@ -67,7 +68,8 @@ public final class TypedTester<C, Q, R> implements AutoCloseable
     public TypedReply<R> apply(final RequestKey key, final C command)
     {
         return explained(
-            () -> Envelope.open(tester.apply(key, codecs().commands().encode(command)), codecs().replies()));
+            () -> Envelope.open(
+                tester.apply(key, codecs().commands().encode(command)), codecs().replies(), LimitCauses.UNKNOWN));
     }
 
     /** Finds the outcome of a key of unknown age, and bars the key if it is new. */

@@ -1,8 +1,8 @@
 package io.ukehi.internal.observe;
 
 /**
- * Tells a machine with tables the rules of the present entry: how far its unique ids must have jumped, and whether a
- * refused timer fires again. A member or a mirror says that through the thread of a callback, because a user's wrapper
+ * Tells a machine with tables the rules of the present entry: how far its unique ids must have jumped, and whether
+ * the log is an old one. A member or a mirror says that through the thread of a callback, because a user's wrapper
  * may replace the services, and must not change the state by that.
  * <p>
  * The rules are a sum of flags. Notes of snapshots and the records for mirrors have them, so they never change.
@@ -13,8 +13,8 @@ public final class EntryRules
     public static final int ID_JUMPS = 1;
     /** The term follows the time of day, and takes the place of the count. Only an old log goes by the count. */
     public static final int TIMED_TERM = 2;
-    /** The timer is of an old log, in which a refused timer did not fire again. */
-    public static final int OLD_TIMER = 4;
+    /** In an old log a refused timer did not fire again, and the refusal at the state's limit had other words. */
+    public static final int OLD_LOG = 4;
 
     /** A procedure skips at least so many timed terms, or so many other ones. They must never change. */
     public static final long TIMED_SKIP = 8;
@@ -59,9 +59,9 @@ public final class EntryRules
         return termIf(TIMED_TERM);
     }
 
-    public static boolean isOldTimer()
+    public static boolean isOldLog()
     {
-        return 0 != (OF_THREAD.get()[0] & OLD_TIMER);
+        return 0 != (OF_THREAD.get()[0] & OLD_LOG);
     }
 
     private static long termIf(final int flag)

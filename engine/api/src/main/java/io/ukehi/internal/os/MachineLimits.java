@@ -35,7 +35,10 @@ public final class MachineLimits
         return descriptors(ROOT);
     }
 
-    /** The memory of the container, or else of the machine, without swap. */
+    /**
+     * The memory of the container, or else of the machine, without swap. A cgroup's memory.high counts too, because the
+     * kernel all but stops a process above it.
+     */
     public static long memoryBytes()
     {
         // On Linux the JVM reads the same files, but its management classes are slow to load and may be left out.
@@ -60,7 +63,7 @@ public final class MachineLimits
         final long totalKib = numberAfter("MemTotal:", root.resolve("proc/meminfo"));
         return Math.min(
             totalKib > UNKNOWN / 1024 ? UNKNOWN : totalKib * 1024,
-            cgroupLimit(root, "memory", "memory.limit_in_bytes", "memory.max"));
+            cgroupLimit(root, "memory", "memory.limit_in_bytes", "memory.max", "memory.high"));
     }
 
     static long memoryBytesOfJvm()
@@ -79,7 +82,8 @@ public final class MachineLimits
     }
 
     /** A machine may mount both versions of cgroups. Only the one that has the controller has its file. */
-    private static long cgroupLimit(final Path root, final String controller, final String v1File, final String v2File)
+    private static long cgroupLimit(
+        final Path root, final String controller, final String v1File, final String... v2Files)
     {
         final List<String> mounts = lines(root.resolve("proc/self/mountinfo"));
         long limit = UNKNOWN;
@@ -94,7 +98,8 @@ public final class MachineLimits
                 {
                     if (isV2 ? mount.contains(" - cgroup2 ") : isV1Mount(mount, controller))
                     {
-                        limit = Math.min(limit, lowestLimit(root, mount, fields[2], isV2 ? v2File : v1File));
+                        limit = Math.min(limit,
+                            lowestLimit(root, mount, fields[2], isV2 ? List.of(v2Files) : List.of(v1File)));
                     }
                 }
             }
@@ -109,7 +114,7 @@ public final class MachineLimits
     }
 
     /** The limits of a cgroup's ancestors bind it too, such as that of a pod or of a slice of systemd. */
-    private static long lowestLimit(final Path root, final String mount, final String cgroup, final String file)
+    private static long lowestLimit(final Path root, final String mount, final String cgroup, final List<String> files)
     {
         final String[] fields = mount.split(" ");
         long limit = UNKNOWN;
@@ -122,7 +127,10 @@ public final class MachineLimits
             Path directory = own.startsWith(mounted) ? top.resolve(mounted.relativize(own)) : top;
             for (; null != directory && directory.startsWith(top); directory = directory.getParent())
             {
-                limit = Math.min(limit, numberAfter("", directory.resolve(file)));
+                for (final String file : files)
+                {
+                    limit = Math.min(limit, numberAfter("", directory.resolve(file)));
+                }
             }
         }
         catch (final InvalidPathException | IndexOutOfBoundsException ignore)

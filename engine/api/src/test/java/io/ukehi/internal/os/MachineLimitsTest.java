@@ -46,6 +46,20 @@ class MachineLimitsTest
     }
 
     @Test
+    void shouldCountTheMemoryAboveWhichTheKernelThrottlesAParentCgroup() throws IOException
+    {
+        write("proc/self/cgroup", "0::/slice/unit");
+        write("proc/self/mountinfo", V2_MOUNT);
+        write("sys/fs/cgroup/slice/memory.high", "3000000");
+        write("sys/fs/cgroup/slice/unit/memory.high", "max");
+        write("sys/fs/cgroup/slice/unit/memory.max", "4000000");
+        assertEquals(3_000_000, MachineLimits.memoryBytes(root));
+
+        write("sys/fs/cgroup/slice/unit/memory.high", "2000000");
+        assertEquals(2_000_000, MachineLimits.memoryBytes(root));
+    }
+
+    @Test
     void shouldTakeTheSoftLimitsAndTheMachinesMemoryWhenTheCgroupAllowsMore() throws IOException
     {
         write("proc/self/limits",

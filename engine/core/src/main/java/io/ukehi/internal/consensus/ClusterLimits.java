@@ -2,35 +2,25 @@ package io.ukehi.internal.consensus;
 
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.KeyTerms;
+import io.ukehi.internal.settings.LimitCause;
 import java.util.Arrays;
 
 /**
  * Decides the limits and the state machine version that all members must share. The leader writes them into the
  * {@link Configuration}, so that they are in force from the same entry on everywhere.
  * <p>
- * <b>Each {@link SharedLimit}</b> follows the capacities that the members report. A limit rises when all members have
- * more. It falls to a member's capacity if the present use fits that, after a short wait for entries in flight that may
- * outgrow it. Otherwise it stays, because one small member must not make the others refuse all writes, and it falls
- * only when no member has that much. A member that is too small does not become a voter.
- * <p>
- * <b>The keys' retention</b> rises when all members want more, and falls when no member wants that much.
+ * <b>Each {@link SharedLimit}</b>, and the keys' retention, follows what the voters report. It rises when all of them
+ * have more, and falls when none has that much. It then becomes the least that a voter has. So neither a learner nor
+ * one small voter makes the others refuse writes. A member that is too small does not become a voter.
  * <p>
  * <b>The state machine version</b> is the highest one that all members know, unless an operator holds it
  * ({@link RulesControl}). It never falls, because the state may depend on it.
  * <p>
  * <b>In a new cluster</b> the first entry already has a limit of the state, from the members that the leader has heard
- * by then. The limits of timers, replies and keys wait until it has heard every member.
+ * by then. The limits of timers, replies and keys wait until it has heard every voter.
  */
 final class ClusterLimits
 {
-    /**
-     * After this time a limit falls at its next review in spite of entries in flight, because a busy leader always has
-     * some. By then, a member that has room for a growing use has seen that use and offered more.
-     */
-    private static final long MAX_POSTPONEMENT_NS = 1_500_000_000L;
-
-    LimitUse use = LimitUse.NONE;
-
     private final RaftConfig config;
     private final Membership membership;
     private final Peers peers;
@@ -38,20 +28,12 @@ final class ClusterLimits
     /** Index of the configuration for which the maximum command length was computed. */
     private long lengthIndex;
     private int agreedCommandLength;
-    private boolean isPostponing;
-    private long postponedSinceNs;
 
     ClusterLimits(final RaftConfig config, final Membership membership, final Peers peers)
     {
         this.config = config;
         this.membership = membership;
         this.peers = peers;
-    }
-
-    /** A term of leadership begins. It has its own entries in flight, so an earlier wait does not count. */
-    void begin()
-    {
-        isPostponing = false;
     }
 
     /** A member has reported a different maximum command length. */
@@ -80,115 +62,101 @@ final class ClusterLimits
         return agreedCommandLength;
     }
 
-    /** The configuration with the limits that are new or higher, once all members have told their capacities. */
+    /** The configuration with the limits that follow from the voters' capacities, once all of these are known. */
     Configuration withLimits(final Configuration current, final long nowNs)
     {
-        for (final int id : current.members())
-        {
-            if (id != config.nodeId && !peers.of(id).isIntroduced)
-            {
-                return current;
-            }
-        }
-        return current.withStateLimit(raised(current, SharedLimit.STATE)).withKeys(keys(current, nowNs))
-            .withHeapLimits((int)raised(current, SharedLimit.TIMERS), raised(current, SharedLimit.REPLIES));
+        return 0 != unheardVoter(current) ? current :
+            current.withStateLimit(next(current, SharedLimit.STATE)).withKeys(keys(current, nowNs))
+            .withHeapLimits((int)next(current, SharedLimit.TIMERS), next(current, SharedLimit.REPLIES));
     }
 
     /** The first configuration of a cluster, with the limit of the state that fits the members heard so far. */
     Configuration withFirstLimit(final Configuration founders)
     {
-        return founders.withStateLimit(raised(founders, SharedLimit.STATE));
+        return founders.withStateLimit(next(founders, SharedLimit.STATE));
     }
 
-    /** The configuration with lower limits. That needs no word of an absent member, which a smaller one may replace. */
-    Configuration withLowerLimits(final Configuration current, final long nowNs)
+    boolean isHeard(final int id)
     {
-        postponedSinceNs = isPostponing ? postponedSinceNs : nowNs;
-        isPostponing = false;
-        final boolean mayWait = nowNs - postponedSinceNs < MAX_POSTPONEMENT_NS;
-        Configuration lowered = current;
-        for (int i = 0; use.isKnown() && i < SharedLimit.ALL.size(); i++)
-        {
-            final SharedLimit limit = SharedLimit.ALL.get(i);
-            lowered = limit.isSetIn(current) ? limit.with(lowered, lowered(current, limit, mayWait)) : lowered;
-        }
-        return lowered;
+        return id == config.nodeId || peers.of(id).isIntroduced;
     }
 
-    private long raised(final Configuration current, final SharedLimit limit)
+    /** Returns 0 if this node has heard all voters since its start. */
+    private int unheardVoter(final Configuration current)
     {
-        final long inForce = limit.of(current);
-        long least = limit.capacityOf(config);
-        long most = least;
-        for (final int id : current.members())
+        for (final int id : current.voters())
         {
-            if (id != config.nodeId && peers.of(id).isIntroduced)
+            if (!isHeard(id))
             {
-                least = Math.min(least, limit.capacityOf(peers.of(id)));
-                most = Math.max(most, limit.capacityOf(peers.of(id)));
+                return id;
             }
         }
-        return least > inForce || !limit.isSetIn(current) && most < inForce ? least : inForce;
+        return 0;
     }
 
-    private long lowered(final Configuration current, final SharedLimit limit, final boolean mayWait)
+    private long next(final Configuration current, final SharedLimit limit)
     {
-        final long inForce = limit.of(current);
-        final long needed = use.needed(limit);
-        long fitting = inForce;
-        long least = inForce;
+        long least = Long.MAX_VALUE;
         long most = 0;
-        for (final int id : current.members())
+        for (final int id : current.voters())
         {
-            final long told = id == config.nodeId ? limit.capacityOf(config) : settledCapacity(peers.of(id), limit);
-            final long capacity = 0 == told ? inForce : told;
-            fitting = needed <= capacity ? Math.min(fitting, capacity) : fitting;
-            least = Math.min(least, capacity);
-            most = Math.max(most, capacity);
+            if (isHeard(id))
+            {
+                least = Math.min(least, capacityOf(id, limit));
+                most = Math.max(most, capacityOf(id, limit));
+            }
         }
-        if (most < inForce)
-        {
-            // This must not wait, because the limit in force fits no member, and all disks may be filling up.
-            return most < needed ? Math.clamp(use.floor(limit), least, inForce) : fitting;
-        }
-        // The entries in flight are still applied under the old limit, and the small member has not seen their use.
-        final boolean mustWait = mayWait && fitting < inForce && use.mayOutgrow(limit, fitting);
-        isPostponing |= mustWait;
-
-        return mustWait ? inForce : fitting;
+        return follow(limit.of(current), least, most);
     }
 
-    /** Returns 0 if it is not known. A member that catches up may offer more when it has seen the use. */
-    private static long settledCapacity(final Peer peer, final SharedLimit limit)
+    private static long follow(final long inForce, final long least, final long most)
     {
-        return peer.isIntroduced && !peer.isOccupied ? limit.capacityOf(peer) : 0;
+        return least > inForce || most < inForce ? least : inForce;
     }
 
-    /**
-     * A limit in force that a member has no room for; null if there is none. As much as this leader has is always
-     * enough, so that a cluster which has outgrown its machines can still replace one.
-     */
+    long capacityOf(final int id, final SharedLimit limit)
+    {
+        return id == config.nodeId ? limit.capacityOf(config) : limit.capacityOf(peers.of(id));
+    }
+
+    LimitCause causeAt(final int id, final SharedLimit limit)
+    {
+        return limit.causeIn(id == config.nodeId ? config.limitCauses : peers.of(id).limitCauses);
+    }
+
+    /** What keeps a limit from rising, as a code of {@link LimitCause}; 0 if there is no such limit. */
+    long causeOf(final SharedLimit limit)
+    {
+        final Configuration current = membership.current();
+        int smallestId = 0;
+        for (final int id : current.voters())
+        {
+            if (isHeard(id) && (0 == smallestId || capacityOf(id, limit) < capacityOf(smallestId, limit)))
+            {
+                smallestId = id;
+            }
+        }
+        if (0 == smallestId || !limit.isSetIn(current))
+        {
+            return 0;
+        }
+        return capacityOf(smallestId, limit) > limit.of(current) && 0 != unheardVoter(current) ?
+            LimitCause.ABSENCE.at(unheardVoter(current)) : causeAt(smallestId, limit).at(smallestId);
+    }
+
+    /** A limit in force that a member has no room for; null if there is none. */
     SharedLimit exceededAt(final int id)
     {
         final Configuration current = membership.current();
-        for (int i = 0; peers.of(id).isIntroduced && i < SharedLimit.ALL.size(); i++)
+        for (int i = 0; isHeard(id) && i < SharedLimit.ALL.size(); i++)
         {
             final SharedLimit limit = SharedLimit.ALL.get(i);
-            if (limit.isSetIn(current) && !SharedLimit.isEnough(
-                limit.capacityOf(peers.of(id)), Math.min(limit.of(current), limit.capacityOf(config))))
+            if (limit.isSetIn(current) && !SharedLimit.isEnough(capacityOf(id, limit), limit.of(current)))
             {
                 return limit;
             }
         }
         return null;
-    }
-
-    /** Says what a member lacks; null if the limits fit it, or may still fall that far. */
-    String lackOf(final int id)
-    {
-        final SharedLimit limit = exceededAt(id);
-        final long capacity = null == limit || !use.isKnown() ? 0 : settledCapacity(peers.of(id), limit);
-        return 0 == capacity || use.needed(limit) <= capacity ? null : limit.describeLack(capacity, use.needed(limit));
     }
 
     /**
@@ -200,7 +168,7 @@ final class ClusterLimits
         final KeyTerms inForce = current.keys();
         final boolean mustWait = !inForce.areSet() && Arrays.stream(current.members())
             .anyMatch(id -> id != config.nodeId && !peers.isAsIntroduced(peers.of(id), nowNs));
-        final long limit = raised(current, SharedLimit.KEYS);
+        final long limit = next(current, SharedLimit.KEYS);
         final long retentionNs = retentionNs(current);
         final boolean isSame = limit == inForce.limit() && retentionNs == inForce.retentionNs();
         final KeyTerms next = isSame ? inForce : new KeyTerms(limit, retentionNs);
@@ -209,19 +177,15 @@ final class ClusterLimits
 
     private long retentionNs(final Configuration current)
     {
-        final long inForce = current.keys().retentionNs();
-        long least = config.keys.retentionNs();
-        long most = least;
-        for (final int id : current.members())
+        long least = Long.MAX_VALUE;
+        long most = 0;
+        for (final int id : current.voters())
         {
-            final Peer peer = peers.of(id);
-            if (id != config.nodeId && peer.isIntroduced)
-            {
-                least = Math.min(least, peer.keyRetentionNs);
-                most = Math.max(most, peer.keyRetentionNs);
-            }
+            final long wantedNs = id == config.nodeId ? config.keys.retentionNs() : peers.of(id).keyRetentionNs;
+            least = Math.min(least, wantedNs);
+            most = Math.max(most, wantedNs);
         }
-        return least > inForce || most < inForce ? least : inForce;
+        return follow(current.keys().retentionNs(), least, most);
     }
 
     /**

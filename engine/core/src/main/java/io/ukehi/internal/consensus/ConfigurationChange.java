@@ -37,7 +37,6 @@ final class ConfigurationChange
     {
         begunIndex = 0;
         isNews = true;
-        state.clusterLimits.begin();
     }
 
     /** Appends the first entry of a cluster, which gives it its identity. */
@@ -146,7 +145,7 @@ final class ConfigurationChange
         }
         isNews = false;
         namedIndex = state.membership.index();
-        Configuration entered = state.clusterLimits.withLowerLimits(named(current), state.nowNs());
+        Configuration entered = named(current);
         if (0 == current.identity() && 0 != state.config.newIdentity)
         {
             CoverageMark.IDENTITY_GIVEN_LATER.hit();

@@ -132,7 +132,7 @@ final class Introductions
         peer.lowestRulesVersion = introduction.lowestRulesVersion;
         peer.priority = introduction.priority;
         peer.isDiskFull = introduction.isDiskFull;
-        peer.snapshotRoom = introduction.snapshotRoom;
+        peer.limitCauses = introduction.limitCauses;
         peer.isDiskSlow = introduction.isDiskSlow;
         peer.isOccupied = introduction.isOccupied;
         if (!introduction.isClaimed && !introduction.isAt(peer.address))
@@ -208,12 +208,6 @@ final class Introductions
         return isOccupied;
     }
 
-    /** As {@link SnapshotControl#room}. */
-    void snapshotRoom(final long length)
-    {
-        own.snapshotRoom = length;
-    }
-
     /** Tells all peers of a change now. */
     void introduceToAll()
     {
@@ -248,6 +242,7 @@ final class Introductions
         own.timerCapacity = state.config.timerCapacity;
         own.replyCapacity = state.config.replyCapacity;
         own.keyCapacity = state.config.keys.limit();
+        own.limitCauses = state.config.limitCauses;
         own.keyRetentionNs = state.config.keys.retentionNs();
         own.maxCommandLength = state.config.maxCommandLength;
         own.rulesVersion = state.config.rulesVersion;

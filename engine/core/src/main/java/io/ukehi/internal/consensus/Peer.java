@@ -51,6 +51,9 @@ final class Peer
     int timerCapacity;
     long replyCapacity;
     long keyCapacity;
+    int limitCauses;
+    /** The number of the limit for which this member was last reported as too small; -1 if it fits all. */
+    int toldExcess = -1;
     long keyRetentionNs;
     int maxCommandLength;
     int rulesVersion;
@@ -58,7 +61,6 @@ final class Peer
     /** The peer's priority as a leader; less than any priority until it is known. */
     int priority = -1;
     boolean isDiskFull;
-    long snapshotRoom;
     boolean isDiskSlow;
     boolean isOccupied;
     String address = "";

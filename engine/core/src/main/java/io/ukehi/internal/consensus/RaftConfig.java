@@ -55,8 +55,8 @@ public final class RaftConfig
     public long replyCapacity = Configuration.NO_REPLY_LIMIT;
     /** The request keys for which this member has memory, and how long it wants them to be kept. */
     public KeyTerms keys = KeyTerms.NONE;
-    /** The planned bytes of keys, while {@link #keys} may have fewer only because the free space is unknown; else 0. */
-    public long uncheckedKeyCapacity;
+    /** What sets each of these four capacities: see {@link SharedLimit#causeBits}. */
+    public int limitCauses;
     /** Highest state machine version that this member supports. */
     public int rulesVersion;
     /** Lowest state machine version that this member runs, from 0 to {@link #rulesVersion}. */

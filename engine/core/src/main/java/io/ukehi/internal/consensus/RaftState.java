@@ -44,6 +44,7 @@ final class RaftState
     final RoundTrips roundTrips;
     final Peers peers;
     final ClusterLimits clusterLimits;
+    final LimitReports limitReports;
     final DiskWatch disk;
     final Findings findings = new Findings();
     final Readiness readiness = new Readiness();
@@ -74,7 +75,7 @@ final class RaftState
     private int leaderId = RaftListener.NO_LEADER;
     private long commitIndex;
     private long identity;
-    /** The configuration whose limits were last compared with the memory of this member. */
+    /** The configuration whose limits were last reviewed. */
     private Configuration limits = Configuration.NONE;
     private long damageSinceNs;
     private long damageNs;
@@ -97,6 +98,7 @@ final class RaftState
         this.roundTrips = new RoundTrips(membership, 2 * config.electionTimeoutMinNs);
         this.peers = new Peers(membership, config.introductionIntervalNs);
         this.clusterLimits = new ClusterLimits(config, membership, peers);
+        this.limitReports = new LimitReports(config.nodeId, membership, peers, clusterLimits, this::isLeader);
         this.disk = new DiskWatch(config, log);
         this.log = log;
         this.hardState = hardState;
@@ -378,33 +380,13 @@ final class RaftState
         }
     }
 
-    /** Tells the operator if the members have agreed on a limit that this one has no memory for. */
     private void learnLimits()
     {
-        final Configuration before = limits;
-        limits = membership.committed();
-        if (isNewExcess(before.stateLimit(), limits.stateLimit(), Configuration.NO_STATE_LIMIT, config.stateCapacity))
+        if (limits != membership.committed())
         {
-            cluster.onLittleMemory(config.stateCapacity, limits.stateLimit());
+            limits = membership.committed();
+            limitReports.review(cluster);
         }
-        if (isNewExcess(before.timerLimit(), limits.timerLimit(), Configuration.NO_TIMER_LIMIT, config.timerCapacity))
-        {
-            cluster.onLittleTimerMemory(config.timerCapacity, limits.timerLimit());
-        }
-        if (isNewExcess(before.replyLimit(), limits.replyLimit(), Configuration.NO_REPLY_LIMIT, config.replyCapacity))
-        {
-            cluster.onLittleReplyMemory(config.replyCapacity, limits.replyLimit());
-        }
-        final long keyCapacity = Math.max(config.keys.limit(), config.uncheckedKeyCapacity);
-        if (isNewExcess(before.keys().limit(), limits.keys().limit(), 0, keyCapacity))
-        {
-            cluster.onLittleKeyMemory(keyCapacity, limits.keys().limit());
-        }
-    }
-
-    private static boolean isNewExcess(final long before, final long limit, final long noLimit, final long capacity)
-    {
-        return limit != before && limit != noLimit && limit > capacity;
     }
 
     /** Sets the directory's record of the cluster, before any message is sent. */
@@ -415,7 +397,7 @@ final class RaftState
         cluster = newListener;
         identity = memory.identity();
         learnIdentity();
-        learnLimits();
+        limitReports.review(cluster);
         sender.setSenderIds(identity, config.runId);
     }
 

@@ -192,17 +192,16 @@ final class Reconfiguration
             end(ReconfigurationOutcome.NEWCOMER_LACKS_VERSION);
             return false;
         }
-        if (hasLog(i, replicator) && check.hasPassed(id, begunIndex, peer.isOccupied))
+        // An earlier introduction may be from a run before the operator has enlarged the member.
+        final boolean isTooSmall = null != state.clusterLimits.exceededAt(id);
+        if (isTooSmall && state.peers.isAsIntroduced(peer, state.nowNs()))
         {
-            if (null == state.clusterLimits.exceededAt(id))
-            {
-                return true;
-            }
-            if (null != state.clusterLimits.lackOf(id))
-            {
-                end(ReconfigurationOutcome.NEWCOMER_TOO_SMALL);
-                return false;
-            }
+            end(ReconfigurationOutcome.NEWCOMER_TOO_SMALL);
+            return false;
+        }
+        if (!isTooSmall && hasLog(i, replicator) && check.hasPassed(id, begunIndex, peer.isOccupied))
+        {
+            return true;
         }
         // A new member is in doubt, and acknowledges nothing before it has caught up.
         final long got = 0 == roundEnd[i] ? check.progressOf(id) :

@@ -2,13 +2,17 @@ package io.ukehi.internal.consensus;
 
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.KeyTerms;
+import io.ukehi.internal.settings.LimitCause;
 import java.util.List;
 import java.util.Locale;
 
 /** A limit of the replicated state. Each member has its own capacity, and all agree on one limit. */
 public enum SharedLimit
 {
-    STATE("state"), TIMERS("pending timers"), REPLIES("kept replies"), KEYS("request keys");
+    STATE("state", LimitCause.STATE_MEMORY, LimitCause.STATE_MEMORY),
+    TIMERS("pending timers", LimitCause.HEAP, LimitCause.TIMER_SETTING),
+    REPLIES("kept replies", LimitCause.HEAP, LimitCause.HEAP),
+    KEYS("request keys", LimitCause.MEMORY, LimitCause.KEYS_SETTING);
 
     /** Unlike {@code values()}, this allocates nothing. */
     public static final List<SharedLimit> ALL = List.of(values());
@@ -16,17 +20,21 @@ public enum SharedLimit
     private static final double MIB = 1 << 20;
 
     private final String what;
+    private final LimitCause byDefault;
+    private final LimitCause bySetting;
 
-    SharedLimit(final String what)
+    SharedLimit(final String what, final LimitCause byDefault, final LimitCause bySetting)
     {
         this.what = what;
+        this.byDefault = byDefault;
+        this.bySetting = bySetting;
     }
 
     /**
      * Similar machines and releases plan a little differently, so a member may have slightly less than the limit. That
      * is harmless, because each plan has more slack than this.
      */
-    public static boolean isEnough(final long capacity, final long limit)
+    static boolean isEnough(final long capacity, final long limit)
     {
         return capacity >= limit - limit / 16;
     }
@@ -37,20 +45,9 @@ public enum SharedLimit
     }
 
     /** Whether the members have agreed on this limit yet. */
-    public boolean isSetIn(final Configuration agreed)
+    boolean isSetIn(final Configuration agreed)
     {
         return of(agreed) != of(Configuration.NONE);
-    }
-
-    Configuration with(final Configuration agreed, final long limit)
-    {
-        return limit == of(agreed) ? agreed : switch (this)
-        {
-            case STATE -> agreed.withStateLimit(limit);
-            case TIMERS -> agreed.withHeapLimits((int)limit, agreed.replyLimit());
-            case REPLIES -> agreed.withHeapLimits(agreed.timerLimit(), limit);
-            case KEYS -> agreed.withKeys(new KeyTerms(limit, agreed.keys().retentionNs()));
-        };
     }
 
     public long capacityOf(final RaftConfig own)
@@ -86,15 +83,25 @@ public enum SharedLimit
         };
     }
 
-    /** Says what a member lacks, after its name. */
-    public String describeLack(final long capacity, final long needed)
+    /** This limit's two bits of {@link RaftConfig#limitCauses}. Neither is set if the memory decides. */
+    public int causeBits(final boolean isByDisk, final boolean isSet)
     {
-        return "has room for " + amount(capacity) + (TIMERS == this ? " " : " of ") + what +
-            ", and the cluster needs " + amount(needed) + ". Give it the memory, the disk and the settings of the " +
-            "largest member, and restart it";
+        return (isByDisk ? 1 : isSet ? 2 : 0) << 2 * ordinal();
     }
 
-    private String amount(final long value)
+    LimitCause causeIn(final int bits)
+    {
+        return 0 != (bits & causeBits(true, false)) ? LimitCause.DISK :
+            0 != (bits & causeBits(false, true)) ? bySetting : byDefault;
+    }
+
+    /** Returns words such as "1.5 MiB of state". */
+    String describe(final long value)
+    {
+        return amount(value) + (TIMERS == this ? " " : " of ") + what;
+    }
+
+    String amount(final long value)
     {
         return TIMERS == this ? Long.toString(value) : String.format(Locale.ROOT, "%.1f MiB", value / MIB);
     }

@@ -93,12 +93,6 @@ public final class SnapshotControl
         follower.isDeferring = isDeferring;
     }
 
-    /** Asks the leader for a snapshot of at most this length, with the next introductions. 0 asks for none. */
-    public void room(final long length)
-    {
-        introductions.snapshotRoom(length);
-    }
-
     /** Tells the peers whether this node writes a snapshot or catches up. */
     public void occupied(final boolean isOccupied)
     {

@@ -23,18 +23,6 @@ final class SnapshotReceiver
 {
     private static final int STATUS_INTERVAL_CHUNKS = 8;
 
-    /**
-     * The first offers of a snapshot that is long for this disk are declined, so that the leader can write a shorter
-     * one. Once installed, the long one cannot be deleted to make room for the entries that shrink the state.
-     */
-    private static final int DECLINED_OFFERS = 4;
-
-    /**
-     * If the terms keep ending before the member has accepted, it accepts the long snapshot after this many of them.
-     * The number is generous, because a term also ends that way while its leader writes the shorter snapshot.
-     */
-    private static final int SHORT_TERMS = 16;
-
     private final RaftState state;
     private final LongConsumer onInstalled;
     private int leaderId;
@@ -42,10 +30,6 @@ final class SnapshotReceiver
     private long attempt;
     private SnapshotSink.Offer offered;
 
-    /** How often the member has asked for a shorter snapshot in this term, since it last caught up. */
-    private long declines;
-    /** The terms with an offer that have ended since the member last caught up, or had an offer after its declines. */
-    private long shortTerms;
     private boolean isStatusDue;
     /** Whether an offered snapshot has to wait for other work here. */
     private boolean isInTheWay;
@@ -77,12 +61,6 @@ final class SnapshotReceiver
         {
             // The network has repeated the message.
             return;
-        }
-        final boolean isStillBehind = null != offered && offered.index() > state.commitIndex();
-        if (!isStillBehind || leaderTerm != state.term())
-        {
-            shortTerms = isStillBehind ? shortTerms + 1 : 0;
-            declines = 0;
         }
         leaderId = message.peerId;
         leaderTerm = state.term();
@@ -193,7 +171,7 @@ final class SnapshotReceiver
         }
         if (!isCurrent() && !begin())
         {
-            return isStatusDue ? decline() : 0;
+            return isStatusDue ? tell(SnapshotStatus.BUSY, 0, 0, false) : 0;
         }
         if (SnapshotSink.State.OPENING == sink.state())
         {
@@ -222,25 +200,14 @@ final class SnapshotReceiver
      */
     private boolean begin()
     {
-        final boolean mayDecline = declines < DECLINED_OFFERS && shortTerms < SHORT_TERMS;
-        if (!isStatusDue && !isInTheWay || mayDecline && state.snapshotSink.isLong(offered))
+        if (!isStatusDue && !isInTheWay)
         {
             return false;
         }
-        shortTerms = declines < DECLINED_OFFERS ? shortTerms : 0;
         final boolean isBegun = state.snapshotSink.begin(offered);
         isStatusDue |= isBegun;
         isInTheWay = !isBegun;
         return isBegun;
-    }
-
-    private int decline()
-    {
-        final boolean isLong = state.snapshotSink.isLong(offered);
-        final int told = tell(SnapshotStatus.BUSY, isLong ? SnapshotStatus.SHORTER_WANTED : 0, 0, false);
-        declines += isLong ? told : 0;
-
-        return told;
     }
 
     private int tell(final SnapshotStatus status, final int chunk, final int limit, final boolean isEnd)

@@ -4,12 +4,11 @@ import io.ukehi.internal.assertion.CoverageMark;
 import io.ukehi.internal.bounded.RateLimit;
 import io.ukehi.internal.raft.Message;
 import io.ukehi.internal.raft.SnapshotSource;
-import io.ukehi.internal.raft.SnapshotStatus;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * Sends a snapshot to a peer that has fallen behind the beginning of the log (Raft section 7) or has no room
- * for its entries, for one term of leadership.
+ * Sends a snapshot to a peer that has fallen behind the beginning of the log (Raft section 7), for one term of
+ * leadership.
  * <p>
  * The leader <b>offers</b> the snapshot until the peer names the first chunk that it needs. Then chunks follow one
  * another, limited by a window, by the peer's free space and by a transfer rate. The peer asks again for a lost chunk.
@@ -37,7 +36,6 @@ final class SnapshotSender
     private long attempt;
     private boolean isAccepted;
     private int offersInVain;
-    private boolean isShorterWanted;
     private int nextChunk;
     /** Chunks before this one have reached the peer. */
     int wantedChunk;
@@ -62,7 +60,6 @@ final class SnapshotSender
             stream.close();
             stream = null;
         }
-        isShorterWanted = false;
         isAccepted = false;
     }
 
@@ -98,7 +95,7 @@ final class SnapshotSender
         }
         if (!isAccepted)
         {
-            return isShorterWanted ? offerShorter() : offer();
+            return offer();
         }
         if (state.nowNs() - progressNs > stallNs())
         {
@@ -128,19 +125,6 @@ final class SnapshotSender
         offeredNs = state.nowNs() - stallNs();
         rate.begin(state.nowNs());
         return true;
-    }
-
-    /** The offers pause for a shorter snapshot, because the peer would accept the long one in the end. */
-    private int offerShorter()
-    {
-        final SnapshotSource.Shorter shorter = stream.askForShorter();
-        if (SnapshotSource.Shorter.DURABLE == shorter)
-        {
-            stop();
-            return 1;
-        }
-
-        return SnapshotSource.Shorter.NONE == shorter ? offer() : 0;
     }
 
     private int offer()
@@ -207,11 +191,7 @@ final class SnapshotSender
                 onWanted(status.chunk, status.chunkLimit);
                 nextChunk = Math.max(status.chunk, wantedChunk);
             }
-            case BUSY ->
-            {
-                isAccepted = false;
-                isShorterWanted = SnapshotStatus.SHORTER_WANTED == status.chunk;
-            }
+            case BUSY -> isAccepted = false;
             case INSTALLED ->
             {
                 stop();
@@ -232,13 +212,11 @@ final class SnapshotSender
         {
             // A peer without room drops its chunks again and again. The newest snapshot keeps less log for it.
             stop();
-            isShorterWanted = true;
             return;
         }
         if (!isAccepted)
         {
             isAccepted = true;
-            isShorterWanted = false;
             nextChunk = wanted;
             wantedChunk = wanted;
             chunkLimit = limit;

@@ -51,6 +51,8 @@ final class SegmentSupply implements AutoCloseable
         new OneToOneConcurrentArrayQueue<>(QUEUE_CAPACITY);
     /** Records each new segment before it is used; closed here. Null until recovery has written it, at its end. */
     SegmentsFile segmentsFile;
+    /** The bytes that the disk lacked at the last attempt that failed. Read by any thread. */
+    volatile long missingLength;
     /** Whether no segment is prepared because the disk is full. Read by the duty cycle. */
     volatile boolean isFull;
     /** For the flusher: files of earlier segments are deleted or reused. */
@@ -254,10 +256,13 @@ final class SegmentSupply implements AutoCloseable
         {
             discardPreparing();
             fullNs = clock.nanoTime();
+            // Under a quota the file system shows free bytes that the log may not have.
+            final long missing = spares.missingLength();
+            missingLength = missing > 0 ? missing : config.segmentLength;
             if (!isFull)
             {
                 config.errorHandler.onError(new StorageFullException("the disk is full: the log needs " +
-                    config.segmentLength + " bytes for its next file, and takes no entries after the present one. " +
+                    missingLength + " more bytes, and takes no entries after its present file. " +
                     "Make room, and the member goes on: " + ex.getMessage(), ex));
             }
             isFull = true;

@@ -124,42 +124,21 @@ public interface ClusterListener
     }
 
     /**
-     * The members have agreed on more state than this member has memory for.
+     * An agreed limit is above the capacity of this member, or of another one while this one leads.
      *
-     * @param capacity   bytes of state that this member has memory for.
-     * @param stateLimit bytes of state that the members have agreed to hold at most.
+     * @param lack what the member lacks, in words that follow its name.
      */
-    default void onLittleMemory(final long capacity, final long stateLimit)
+    default void onTooSmall(final int memberId, final String lack)
     {
     }
 
     /**
-     * The members have agreed on more pending timers than this member has memory for.
+     * This member leads, and an agreed limit or its cause is new.
      *
-     * @param capacity   timers that this member has memory for.
-     * @param timerLimit timers that the members have agreed to hold at most.
+     * @param text  names both, in words that follow the group's name.
+     * @param isLow whether a disk or a smaller voter keeps the limit below what a voter's memory would hold.
      */
-    default void onLittleTimerMemory(final int capacity, final int timerLimit)
-    {
-    }
-
-    /**
-     * The members have agreed to keep more replies than this member has memory for.
-     *
-     * @param capacity   bytes of replies that this member has memory for.
-     * @param replyLimit bytes of replies that the members have agreed to keep at most.
-     */
-    default void onLittleReplyMemory(final long capacity, final long replyLimit)
-    {
-    }
-
-    /**
-     * The members keep more request keys than this member has planned for.
-     *
-     * @param capacity bytes of keys that this member has planned for.
-     * @param keyLimit bytes of keys that the members have agreed to keep at most.
-     */
-    default void onLittleKeyMemory(final long capacity, final long keyLimit)
+    default void onLimit(final String text, final boolean isLow)
     {
     }
 }

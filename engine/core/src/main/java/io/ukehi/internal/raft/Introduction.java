@@ -53,6 +53,8 @@ public final class Introduction
     /** The sender's terms for request keys. */
     public long keyCapacity;
     public long keyRetentionNs;
+    /** What sets each of the four capacities, in two bits. */
+    public int limitCauses;
     /** Longest command that the sender accepts, in bytes; 0 if it does not say. */
     public int maxCommandLength;
     /** Highest state machine version that the sender supports. */
@@ -67,11 +69,6 @@ public final class Introduction
     public boolean isNew;
     /** Whether the sender's disk has no room for more entries. */
     public boolean isDiskFull;
-    /**
-     * If the sender cannot free that disk by a snapshot of its own, for lack of room or because it waits at a failed
-     * command: the longest snapshot that it wants from the leader, in bytes. Otherwise 0.
-     */
-    public long snapshotRoom;
     /** Whether the sender's disk has been slow for so long that it should not lead. */
     public boolean isDiskSlow;
     /** Whether the sender writes a long snapshot or catches up, so that the others should write none. */

@@ -60,9 +60,6 @@ public interface SnapshotSink
      */
     boolean begin(Offer offer);
 
-    /** Whether the snapshot might leave the disk no room for the log after it, and for the next snapshot. */
-    boolean isLong(Offer offer);
-
     /** What is being received; null if nothing is. */
     Offer current();
 

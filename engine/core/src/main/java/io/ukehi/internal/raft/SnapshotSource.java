@@ -12,21 +12,6 @@ public interface SnapshotSource
     /** Opens the newest durable snapshot for one peer; null if there is none, or no room for a reader just now. */
     Stream open();
 
-    /**
-     * Whether the newest snapshot fits a peer's full disk, and has entries that the peer lacks. If only a snapshot of
-     * the present state would, the call asks for one.
-     *
-     * @param room      greatest length of the snapshot, in bytes.
-     * @param fromIndex first entry that the peer lacks.
-     */
-    boolean askForFitting(long room, long fromIndex);
-
-    /** Whether a much shorter snapshot can take the place of one that a peer has declined. */
-    enum Shorter
-    {
-        NONE, BEING_WRITTEN, DURABLE
-    }
-
     /** A snapshot that is being sent. It and the log after it are kept until this is closed. */
     interface Stream
     {
@@ -56,9 +41,6 @@ public interface SnapshotSource
 
         /** Its length in bytes. */
         int length(int chunk);
-
-        /** Called in each cycle while the peer declines this snapshot. The state may have shrunk since then. */
-        Shorter askForShorter();
 
         /** Ends reading. */
         void close();

@@ -13,8 +13,5 @@ public enum SnapshotStatus
     BUSY,
 
     /** The follower has everything that the snapshot contains. */
-    INSTALLED;
-
-    /** The chunk that {@link #BUSY} names if the follower would prefer a shorter snapshot. */
-    public static final int SHORTER_WANTED = 1;
+    INSTALLED
 }

@@ -57,23 +57,13 @@ final class Retention
     private boolean isRunningOut;
     private boolean isApplyingFirst;
     private long lastAppliedIndex;
-    /** The free bytes and those of this group's files, at the look with the most of both since the last poll. */
-    private long bestFreeLength;
-    private long bestOwnLength;
-    /** The greatest sum of both in this run. */
-    private long greatestSpace;
-    private long lastOwnLength;
-    /** The bytes of the disk that this group's limits count on. */
-    long plannedSpace;
 
-    /** The number of groups that share the disk. */
-    int groups = 1;
     /** As {@link SnapshotReserve#wantedLength}. */
     long reservedLength;
     /** Free bytes of the disk at the last look. */
     long freeLength = Long.MAX_VALUE;
-    /** This group's space by the last exact measurement; 0 if there is none, or the disk has been full since. */
-    long latestSpace;
+    /** Whether the leader's snapshot has found the disk full. */
+    boolean isTransferFull;
     /** Null if the member has no archive. */
     ArchiveFeed archive;
 
@@ -103,66 +93,10 @@ final class Retention
         return isShortOfSpace && !isApplyingFirst && 0 == staleLooks;
     }
 
-    /** The most bytes that the disk had for this one of its groups since the last poll; 0 if that is not known. */
-    long bestSpace()
-    {
-        return bestOwnLength + bestFreeLength / groups;
-    }
-
-    long pollSpace()
-    {
-        final long space = bestSpace();
-        bestOwnLength = 0;
-        bestFreeLength = 0;
-        return space;
-    }
-
-    /** The bytes that would be free if other programs gave back what they have taken during this run. */
-    long regainableLength()
-    {
-        return greatestSpace - log.diskLength() - store.diskLength();
-    }
-
-    /** The bytes that would be free without any other files, also those from before this run. */
-    long unsharedLength()
-    {
-        return regainableLength() + Math.max(0, plannedSpace - greatestSpace);
-    }
-
-    /** The longest snapshot for the space that other files leave now; {@link Long#MAX_VALUE} if that is not known. */
-    long longestSnapshot()
-    {
-        return !policy.isAdaptive() || Long.MAX_VALUE == freeLength ? Long.MAX_VALUE :
-            Room.snapshotLengthFor(freeLength / groups + log.diskLength() + store.diskLength(), policy.segmentLength());
-    }
-
     /** The bytes of log that only others need. They count until the flusher has deleted their files. */
     long dispensableLength()
     {
         return log.lengthBefore(store.isNewestDamaged() ? 0 : essentialFrom);
-    }
-
-    /** A member with a full disk is out of service. The limits of the others need not follow it down. */
-    private void noteSpace(final boolean isFreeLengthNew)
-    {
-        final long ownLength = log.diskLength() + store.diskLength();
-        // Even a new free length is one look old, so it still includes the bytes that were written since then.
-        final long ownLengthThen = Math.min(ownLength, lastOwnLength);
-        if (freeLength < policy.segmentLength())
-        {
-            latestSpace = 0;
-        }
-        else if (isFreeLengthNew && Long.MAX_VALUE != freeLength && 0 == staleLooks)
-        {
-            latestSpace = ownLengthThen + freeLength / groups;
-            if (ownLengthThen + freeLength > bestOwnLength + bestFreeLength)
-            {
-                bestOwnLength = ownLengthThen;
-                bestFreeLength = freeLength;
-                greatestSpace = Math.max(greatestSpace, ownLengthThen + freeLength);
-            }
-        }
-        lastOwnLength = ownLength;
     }
 
     /** Whether so little is free that the next snapshot cannot wait for those of other members. */
@@ -203,13 +137,13 @@ final class Retention
     {
         hasLooked = true;
         lookedNs = nowNs;
-        final boolean isFreeLengthNew = store.isFreeLengthNew();
         freeLength = store.freeLength();
         // A member that catches up fills its disk too fast to count on more than is free.
         final boolean isCalm = catchUp.isUpToDate();
         final double room =
             (double)freeLength + (isCalm ? writtenLength : 0) - RESERVE_SEGMENTS * policy.segmentLength();
-        isTight = policy.isAdaptive() && (log.isFull() || room < 1.5 * stateLength || isNearReserve());
+        isTight = policy.isAdaptive() &&
+            (isTransferFull || log.isFull() || room < 1.5 * stateLength || isNearReserve());
         // A received snapshot is in the store before it has replaced the state.
         final boolean mayRemove =
             null != store.newest() && store.newest().index() <= appliedIndex && !store.isNewestDamaged();
@@ -220,7 +154,6 @@ final class Retention
 
         final boolean isFreeing = store.isRemoving() || STALE_LOOKS == staleLooks && log.isPurging();
         staleLooks = isFreeing ? STALE_LOOKS : Math.max(0, staleLooks - 1);
-        noteSpace(isFreeLengthNew);
         isShortOfSpace = isTight && (isShortOfSpace || log.isFull() || !isCalm || 0 == staleLooks);
         isRunningOut = isShortOfSpace && (log.isFull() || room < 1.25 * stateLength);
         if (mayRemove)

@@ -16,14 +16,14 @@ public record Room(long state, long timers, long replies, long keys)
     private static final int LEAST_LOG_SEGMENTS = 5;
 
     /** The longest snapshot for a disk. The disk holds two of them, with an eighth to spare, and some log. */
-    public static long snapshotLengthFor(final long diskLength, final long segmentLength)
+    static long snapshotLengthFor(final long diskLength, final long segmentLength)
     {
         final long logLength =
             Math.clamp(diskLength / 2, LEAST_LOG_SEGMENTS * segmentLength, LOG_SEGMENTS * segmentLength);
         return Math.max(diskLength - logLength, diskLength / 8) / 16 * 7;
     }
 
-    long of(final SharedLimit limit)
+    public long of(final SharedLimit limit)
     {
         return limit.choose(state, timers, replies, keys);
     }
@@ -34,7 +34,7 @@ public record Room(long state, long timers, long replies, long keys)
      *
      * @param isKeysLimitSet whether the user has asked for these keys, which then get up to three quarters.
      */
-    public Room within(final long snapshotLength, final boolean isKeysLimitSet)
+    Room within(final long snapshotLength, final boolean isKeysLimitSet)
     {
         final long fittingTimers = Math.clamp(snapshotLength / 16 / Timers.ENCODED_LENGTH, 1, timers);
         final long fittingReplies = Math.clamp(snapshotLength / 16, 1, replies);

@@ -21,43 +21,29 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
 {
     /** Election timeouts within which the next leader continues a transfer, if it ever does. */
     private static final int STALL_TIMEOUTS = 20;
-    /** Under a quota a snapshot may fill the disk although it seems to fit, and each transfer burdens the leader. */
-    private static final long ROOM_PAUSE_NS = 60_000_000_000L;
 
     private final SnapshotStore store;
     private final RaftLog log;
     private final ReplicaSnapshots snapshots;
     private final Retention retention;
-    private final SnapshotLength nextLength;
     private ManifestOffer current;
     private SnapshotOutput output;
     private boolean isFinishing;
     private boolean isDurable;
-    private boolean wasFull;
-    private boolean isShorterWanted;
-    private boolean isFittingWanted;
+    /** The leader's snapshot that has found the disk full, while this member waits for it; otherwise null. */
+    private SnapshotManifest tooLong;
     /** The end of the log when the transfer began. */
     private long begunIndex;
     private int seenChunk = -1;
     private long progressNs;
-    /** As {@link SnapshotReserve#roomForLeaders}, before the snapshot that is being written began to take that room. */
-    private long room;
-    /** Whether and when a received snapshot has last found the disk full. */
-    private boolean hasFilledDisk;
-    private long filledNs;
 
     SnapshotExchange(
-        final SnapshotStore store,
-        final RaftLog log,
-        final ReplicaSnapshots snapshots,
-        final Retention retention,
-        final SnapshotLength nextLength)
+        final SnapshotStore store, final RaftLog log, final ReplicaSnapshots snapshots, final Retention retention)
     {
         this.store = store;
         this.log = log;
         this.snapshots = snapshots;
         this.retention = retention;
-        this.nextLength = nextLength;
     }
 
     /** A manifest as an offer. */
@@ -170,19 +156,6 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
         }
 
         @Override
-        public Shorter askForShorter()
-        {
-            if (!store.isNewestDamaged() &&
-                snapshots.isMuchShorter(store.newest().contentLength(), manifest.contentLength()))
-            {
-                return Shorter.DURABLE;
-            }
-            isShorterWanted = true;
-
-            return snapshots.isShortening() ? Shorter.BEING_WRITTEN : Shorter.NONE;
-        }
-
-        @Override
         public void close()
         {
             input.close();
@@ -201,24 +174,6 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
         final SnapshotManifest newest = store.newest();
         final SnapshotInput input = null == newest || store.isNewestDamaged() ? null : store.read(newest, 0);
         return null == input ? null : new Sending(newest, input);
-    }
-
-    @Override
-    public boolean askForFitting(final long room, final long fromIndex)
-    {
-        final SnapshotManifest newest = store.newest();
-        final long appliedIndex = snapshots.appliedIndex();
-        // A received snapshot is in the store before it has replaced the state.
-        if (null != newest && !store.isNewestDamaged() && newest.contentLength() <= room &&
-            fromIndex <= newest.index() && newest.index() <= appliedIndex)
-        {
-            return true;
-        }
-        // Without the margin, a state of about that length would cause one snapshot after the other.
-        final long expected = nextLength.expected();
-        isFittingWanted |= fromIndex <= appliedIndex && expected + expected / 8 <= room;
-
-        return false;
     }
 
     @Override
@@ -255,8 +210,9 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
             return true;
         }
         // Each further attempt without room would fill this disk, and slow the leader's clients.
-        wasFull &= retention.freeLength <= wanted.manifest.contentLength() - snapshots.uncheckedLength();
-        if (wasFull)
+        final boolean mayFit = retention.freeLength > wanted.manifest.contentLength() - snapshots.uncheckedLength();
+        tooLong = null == tooLong || mayFit ? null : wanted.manifest;
+        if (null != tooLong)
         {
             snapshots.onNoRoomForLeaders();
             return false;
@@ -273,54 +229,18 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
         return null != output;
     }
 
-    @Override
-    public boolean isLong(final Offer offer)
-    {
-        final SnapshotManifest manifest = ((ManifestOffer)offer).manifest;
-
-        // The log after a snapshot may double the state before it shrinks it.
-        return !store.has(manifest) && (wasFull || 2 * manifest.contentLength() > retention.longestSnapshot());
-    }
-
     /** Whether the disk was too full for the last snapshot of a leader, or may be for the present one. */
     boolean lacksRoom()
     {
-        return wasFull ||
+        return null != tooLong ||
             null != output && retention.freeLength <= current.manifest.contentLength() - output.writtenLength();
     }
 
-    /**
-     * The longest snapshot that this member wants from its leader; 0 for none. Its own snapshot comes first, and so do
-     * the committed entries that may shorten it, because the leader's leaves a gap in the archive and for subscribers.
-     */
-    long wantedRoom(final Raft raft, final long nowNs)
+    /** The bytes that the disk lacks for the leader's snapshot, if that has found it full; otherwise 0. */
+    long missingLength()
     {
-        final boolean isTaking = snapshots.takenBytes() >= 0;
-        if (null == output && !isTaking)
-        {
-            room = snapshots.reserve.roomForLeaders(retention.freeLength, !snapshots.hasUndecidedFailure());
-        }
-        hasFilledDisk &= nowNs - filledNs < ROOM_PAUSE_NS;
-
-        return log.isFull() && !isTaking && !hasFilledDisk && !snapshots.canApplyMore(raft) ? room : 0;
-    }
-
-    /** Whether a peer has asked for a shorter snapshot since the last call. */
-    boolean pollShorterWanted()
-    {
-        final boolean wasWanted = isShorterWanted;
-        isShorterWanted = false;
-
-        return wasWanted;
-    }
-
-    /** Whether a peer has been found since the last call whose full disk would hold only a new snapshot. */
-    boolean pollFittingWanted()
-    {
-        final boolean wasWanted = isFittingWanted;
-        isFittingWanted = false;
-
-        return wasWanted;
+        return null == tooLong ? 0 : Math.max(0, snapshots.reserve.roomFor(tooLong.contentLength()) +
+            tooLong.contentLength() / 8 - retention.freeLength);
     }
 
     @Override
@@ -384,6 +304,8 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
      */
     void onCycle(final Raft raft, final long nowNs)
     {
+        // The next leader may still have the entries.
+        tooLong = null == tooLong || tooLong.index() <= raft.commitIndex() ? null : tooLong;
         if (null == output || output.nextChunk() != seenChunk)
         {
             seenChunk = null == output ? -1 : output.nextChunk();
@@ -403,16 +325,13 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
     }
 
     /** The writing of a snapshot has ended, which may be the received one. */
-    void onEnded(final SnapshotOutput ended, final long nowNs)
+    void onEnded(final SnapshotOutput ended)
     {
         if (ended == output)
         {
             output = null;
             isDurable = SnapshotOutput.Outcome.DURABLE == ended.outcome();
-            wasFull = SnapshotOutput.Outcome.DISK_FULL == ended.outcome();
-            // Only time ends the pause: the leader may offer once more before it learns of it, and then gives up.
-            hasFilledDisk |= wasFull;
-            filledNs = wasFull ? nowNs : filledNs;
+            tooLong = SnapshotOutput.Outcome.DISK_FULL == ended.outcome() ? current.manifest : null;
             current = isDurable ? current : null;
         }
     }

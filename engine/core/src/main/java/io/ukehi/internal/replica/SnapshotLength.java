@@ -12,7 +12,6 @@ final class SnapshotLength
     long stateSize;
     /** Of the request keys, timers, kept replies and messages. */
     long engineLength;
-    long keysLength;
 
     private final CommandApplier applier;
     private long frozenSize;
@@ -29,9 +28,8 @@ final class SnapshotLength
     void measure()
     {
         stateSize = applier.stateSize();
-        keysLength = applier.keys().encodedLength();
-        engineLength = keysLength + applier.timers().encodedLength() + applier.pushes().keptBytes() +
-            applier.sessions().memory().keptBytes();
+        engineLength = applier.keys().encodedLength() + applier.timers().encodedLength() +
+            applier.pushes().keptBytes() + applier.sessions().memory().keptBytes();
     }
 
     /** A snapshot has the state that was just measured. */

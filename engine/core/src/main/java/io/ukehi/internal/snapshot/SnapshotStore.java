@@ -289,10 +289,10 @@ public final class SnapshotStore
         return worker.freeLength();
     }
 
-    /** Whether the helper has looked since the last call of {@link #freeLength()}. A slow write delays that. */
-    public boolean isFreeLengthNew()
+    /** The size of the disk when the helper last looked. */
+    public long totalLength()
     {
-        return !worker.isSpaceAsked();
+        return worker.totalLength;
     }
 
     /** Bytes of all snapshots, also of one that is being written. */

@@ -25,12 +25,14 @@ public final class SnapshotWorker implements Agent
     private volatile Throwable failure;
     private volatile boolean isSpaceAsked;
     private volatile long freeLength;
+    /** The size of the disk, which is measured with its free bytes. */
+    volatile long totalLength;
 
     SnapshotWorker(final Storage storage)
     {
         this.storage = storage;
-        // A learner may tell its capacities before the helper's first measurement.
         freeLength = storage.freeLength();
+        totalLength = storage.totalLength();
     }
 
     /** Duty-cycle thread. Returns the last measurement of the disk's free bytes, and asks for another one. */
@@ -38,12 +40,6 @@ public final class SnapshotWorker implements Agent
     {
         isSpaceAsked = true;
         return freeLength;
-    }
-
-    /** Whether the helper has not come to the measurement that {@link #freeLength()} has asked for. */
-    boolean isSpaceAsked()
-    {
-        return isSpaceAsked;
     }
 
     /** Duty-cycle thread. Adds a job; returns false if the queue is full. */
@@ -85,6 +81,9 @@ public final class SnapshotWorker implements Agent
         if (isSpaceAsked)
         {
             freeLength = storage.freeLength();
+            // A measurement that has failed must not raise the member's capacities.
+            final long length = storage.totalLength();
+            totalLength = Long.MAX_VALUE == length ? totalLength : length;
             isSpaceAsked = false;
         }
         handedOver.drainTo(jobs, CAPACITY);

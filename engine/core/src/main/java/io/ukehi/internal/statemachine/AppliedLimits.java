@@ -151,7 +151,7 @@ public final class AppliedLimits
     {
         final LogRules rules = agreed.logRules();
         return (rules.hasIdJumps() ? EntryRules.ID_JUMPS : 0) | (rules.hasTimedTerms() ? EntryRules.TIMED_TERM : 0) |
-            (rules.retriesTimers() ? 0 : EntryRules.OLD_TIMER);
+            (rules.retriesTimers() ? 0 : EntryRules.OLD_LOG);
     }
 
     /** Limits timers, kept replies and keys, and tells the state machine its limit in bytes if that has changed. */

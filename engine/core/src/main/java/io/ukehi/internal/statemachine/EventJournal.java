@@ -56,7 +56,7 @@ public final class EventJournal
     private long lastIndex;
     private long lastId;
     private int version;
-    private int rules = EntryRules.OLD_TIMER;
+    private int rules = EntryRules.OLD_LOG;
     private long completeFrom = 1;
 
     /** The state was replaced: nothing is known of entries before this one. */

@@ -149,6 +149,13 @@ public final class FileStorage implements Storage
         return 0 == length && 0 == directoryFile.getTotalSpace() ? Long.MAX_VALUE : length;
     }
 
+    @Override
+    public long totalLength()
+    {
+        final long length = directoryFile.getTotalSpace();
+        return 0 == length ? Long.MAX_VALUE : length;
+    }
+
     /** Names of the files in a directory, sorted. */
     static String[] list(final Path directory)
     {

@@ -139,6 +139,12 @@ public interface Storage extends AutoCloseable
         return Long.MAX_VALUE;
     }
 
+    /** The size of the disk in bytes; {@link Long#MAX_VALUE} if it does not say. This may wait for the disk. */
+    default long totalLength()
+    {
+        return Long.MAX_VALUE;
+    }
+
     /** Makes all earlier creations, renames and deletions durable. */
     void fsyncDirectory();
 

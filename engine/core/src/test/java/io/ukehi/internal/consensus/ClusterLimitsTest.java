@@ -8,16 +8,17 @@ import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.InMemoryCluster;
 import io.ukehi.internal.raft.Introduction;
 import io.ukehi.internal.raft.KeyTerms;
-import io.ukehi.internal.raft.Messages;
-import io.ukehi.internal.raft.VoteKind;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the members agree on: node 1 leads three. */
 class ClusterLimitsTest
 {
     private static final long IDENTITY = 4711;
+    private static final long MIB = 1 << 20;
     private static final String NO_HEAP_LIMITS = Integer.MAX_VALUE + " " + Long.MAX_VALUE;
 
     private final SoloRaft solo = new SoloRaft(3);
@@ -61,7 +62,7 @@ class ClusterLimitsTest
     }
 
     @Test
-    void shouldKeepALimitThatAnyMemberHasRoomForWhileTheUseDoesNotFit()
+    void shouldKeepALimitThatAnyMemberHasRoomFor()
     {
         lead(500);
         introduce(2, 1, 300);
@@ -74,69 +75,68 @@ class ClusterLimitsTest
         assertEquals(400, agree(), "all have more");
     }
 
-    @Test
-    void shouldLowerALimitAsFarAsTheUseFitsEvenWithoutAWordOfOneMember()
+    private static Configuration withLimit(final Configuration members, final long limit)
     {
-        solo.config.configuration = Configuration.ofVoters(1, 2, 3).withIdentity(IDENTITY).withStateLimit(500);
-        lead(500);
-        solo.raft.limitUse(limit -> 250);
+        return members.withIdentity(IDENTITY).withStateLimit(limit);
+    }
+
+    @Test
+    void shouldLowerALimitOnlyWhenNoVoterHasThatMuch()
+    {
+        solo.config.configuration = withLimit(Configuration.ofVoters(1, 2, 3), 500);
+        lead(400);
         introduce(2, 1, 300);
         solo.lead();
-        assertEquals(300, agree());
-        assertNull(solo.raft.lackOf(2));
+        assertEquals(500, agree(), "member 3 may have that much");
+        introduce(3, 1, 500);
+        assertEquals(500, agree());
+        assertTrue(solo.raft.limits().lackOf(2).contains("of state"));
+        assertNull(solo.raft.limits().lackOf(3));
 
-        introduce(3, 1, 200);
+        introduce(3, 1, 499);
         assertEquals(300, agree());
-        assertTrue(solo.raft.lackOf(3).contains("of state"));
+        assertNull(solo.raft.limits().lackOf(2));
     }
 
-    private void leadWithABacklog()
+    @Test
+    void shouldReportASmallLearnerOnceAndLetTheLimitRiseWithoutIt()
     {
-        solo.config.configuration = Configuration.ofVoters(1, 2, 3).withIdentity(IDENTITY).withStateLimit(500);
-        lead(500);
-        solo.raft.limitUse(new LimitUse()
-        {
-            @Override
-            public long needed(final SharedLimit limit)
-            {
-                return 250;
-            }
-
-            @Override
-            public boolean mayOutgrow(final SharedLimit limit, final long capacity)
-            {
-                return true;
-            }
-        });
-        introduce(2, 1, 300);
+        solo.config.configuration = withLimit(Configuration.ofVoters(1, 2).plusLearner(3, ""), 300 * MIB);
+        lead(500 * MIB);
+        introduce(2, 1, 400 * MIB);
         solo.lead();
+        assertEquals(400 * MIB, agree(), "the learner has not been heard");
+
+        solo.operator.limits.clear();
+        introduce(3, 1, 16 * MIB);
+        introduce(3, 1, 16 * MIB);
+        assertEquals(400 * MIB, agree());
+        assertEquals(1, solo.operator.limits.size());
+        assertTrue(solo.operator.limits.getFirst().startsWith("3 has room for 16.0 MiB of state, and its group may " +
+            "hold 400.0 MiB. The cause is the memory of member 3"), solo.operator.limits::toString);
     }
 
     @Test
-    void shouldWaitOnlyBrieflyForEntriesInFlightBeforeALimitFalls()
+    void shouldNameTheVoterAndTheResourceThatKeepALimitFromRising()
     {
-        leadWithABacklog();
+        solo.config.configuration = withLimit(Configuration.ofVoters(1, 2, 3), 300 * MIB);
+        lead(500 * MIB);
+        introduce(2, 1, 400 * MIB);
+        solo.lead();
+        agree();
+        assertEquals("300.0 MiB of state (the absence of member 3)", solo.raft.limits().summary());
 
-        for (int seconds = 0; seconds < 2; seconds++)
-        {
-            assertEquals(500, agree());
-            solo.standStill(TimeUnit.SECONDS.toNanos(1));
-            introduce(2, 1, 300);
-        }
-        assertEquals(300, agree());
-    }
+        final Introduction introduction = solo.introductionOf(3, 1);
+        introduction.stateCapacity = 350 * MIB;
+        introduction.limitCauses = SharedLimit.STATE.causeBits(true, false);
+        solo.raft.onIntroduction(3, introduction);
+        agree();
+        assertEquals("low: allows 350.0 MiB of state. The limit is set by the disk of member 3. To raise it, " +
+            "enlarge the data directory's volume on each voter that has no more room", solo.operator.limits.getLast());
 
-    @Test
-    void shouldWaitForEntriesInFlightAgainInALaterTerm()
-    {
-        leadWithABacklog();
-        assertEquals(500, agree());
-
-        solo.raft.step(Messages.voteReply(2, VoteKind.VOTE, solo.raft.term() + 1, solo.raft.term(), false));
-        solo.listen(TimeUnit.SECONDS.toNanos(2)).lead();
-        introduce(2, 1, 300);
-
-        assertEquals(500, agree());
+        introduce(3, 1, 600 * MIB);
+        agree();
+        assertEquals("400.0 MiB of state (the memory of member 2)", solo.raft.limits().summary());
     }
 
     private void leadWithHeap(final int timerCapacity, final long replyCapacity)
@@ -196,20 +196,6 @@ class ClusterLimitsTest
         assertEquals("40 4000", agreeOnHeap());
     }
 
-    @Test
-    void shouldTellAMemberOnceThatItHasLessHeapThanWasAgreed()
-    {
-        solo.config.configuration = Configuration.ofVoters(1, 2, 3).withIdentity(IDENTITY).withHeapLimits(60, 3000);
-        leadWithHeap(59, 2999);
-        introduceHeap(2, 60, 3000);
-        introduceHeap(3, 60, 3000);
-        solo.lead();
-        agree();
-        assertEquals(
-            List.of("room for 59 of 60 timers", "room for 2999 of 3000 bytes of replies"),
-            solo.operator.heard.stream().filter(text -> text.startsWith("room")).toList());
-    }
-
     private void introduceProgram(final int fromId, final long runNumber, final int rulesVersion)
     {
         final Introduction introduction = solo.introductionOf(fromId, runNumber);
@@ -267,25 +253,15 @@ class ClusterLimitsTest
         assertEquals(2, solo.raft.configuration().rulesVersion());
     }
 
-    @Test
-    void shouldTellAMemberThatHasLessMemoryThanWasAgreed()
+    @ParameterizedTest
+    @CsvSource({"1500, 0", "1499, 1"})
+    void shouldTellAMemberAtItsStartThatItHasClearlyLessThanWasAgreed(final int timers, final int reports)
     {
-        final Configuration agreed = Configuration.ofVoters(1, 2, 3).withIdentity(IDENTITY).withStateLimit(300);
-        solo.config.stateCapacity = 299;
-        solo.config.configuration = agreed;
+        solo.config.timerCapacity = timers;
+        solo.config.configuration = Configuration.ofVoters(1, 2, 3).withIdentity(IDENTITY).withHeapLimits(1600, 3000);
         solo.holding(1).start(new InMemoryCluster());
-        assertEquals(List.of("room for 299 of 300"), solo.operator.heard);
-    }
 
-    @Test
-    void shouldJudgeAMemberByItsPlanForKeysUntilItHasCheckedItsSpace()
-    {
-        solo.config.keys = new KeyTerms(100, 1000);
-        solo.config.uncheckedKeyCapacity = 299;
-        solo.config.configuration =
-            Configuration.ofVoters(1, 2, 3).withIdentity(IDENTITY).withKeys(new KeyTerms(300, 1000));
-        solo.holding(1).start(new InMemoryCluster());
-        assertEquals(List.of("room for 299 of 300 bytes of keys"), solo.operator.heard);
+        assertEquals(reports, solo.operator.limits.size());
     }
 
     @Test

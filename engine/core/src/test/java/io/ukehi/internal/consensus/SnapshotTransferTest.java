@@ -10,8 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.InMemoryLog;
-import io.ukehi.internal.raft.Introduction;
-import io.ukehi.internal.raft.PeerMessage;
 import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.raft.SnapshotSink;
 import io.ukehi.internal.raft.SnapshotSource;
@@ -37,9 +35,6 @@ class SnapshotTransferTest
         private Offered current;
         private State state = State.IDLE;
         private boolean isBusy;
-        private boolean isLong;
-        private long askedFromIndex;
-        private Shorter shorter = Shorter.NONE;
         private int nextChunk;
         private int seekedTo = -1;
         private String done = "";
@@ -80,12 +75,6 @@ class SnapshotTransferTest
             current = (Offered)offer;
             state = State.RECEIVING;
             return true;
-        }
-
-        @Override
-        public boolean isLong(final Offer offer)
-        {
-            return isLong;
         }
 
         @Override
@@ -148,13 +137,6 @@ class SnapshotTransferTest
         }
 
         @Override
-        public boolean askForFitting(final long room, final long fromIndex)
-        {
-            askedFromIndex = fromIndex;
-            return room >= LENGTH && fromIndex <= 8;
-        }
-
-        @Override
         public Stream open()
         {
             return new Stream()
@@ -214,12 +196,6 @@ class SnapshotTransferTest
                 }
 
                 @Override
-                public Shorter askForShorter()
-                {
-                    return shorter;
-                }
-
-                @Override
                 public void close()
                 {
                     done = "closed";
@@ -230,7 +206,6 @@ class SnapshotTransferTest
 
     private SoloRaft solo;
     private Disk disk;
-    private int heartbeats;
 
     /** Node 1 follows node 2 in term 2. */
     private void follow(final long... terms)
@@ -300,90 +275,6 @@ class SnapshotTransferTest
         assertEquals(List.of("RECEIVING 0 of 1 to 2"), said());
         chunk(1, 0);
         assertEquals(1, disk.nextChunk);
-    }
-
-    @Test
-    void shouldAcceptALongSnapshotOnlyAfterTheLeaderHadItsChanceToShortenIt()
-    {
-        follow(1, 1);
-        disk.isLong = true;
-        for (int attempt = 1; attempt <= 4; attempt++)
-        {
-            offer(attempt, 10, 1);
-            solo.cycle();
-            assertEquals(List.of("BUSY 1 of " + attempt + " to 2"), said());
-        }
-
-        offer(5, 11, 1);
-        assertEquals(List.of("RECEIVING 0 of 5 to 2"), said(), "a newer snapshot does not restart the count");
-    }
-
-    @Test
-    void shouldAcceptALongSnapshotAfterManyTermsThatEachEndBeforeTheFifthOffer()
-    {
-        follow(1, 1);
-        disk.isLong = true;
-        for (int term = 2; term < 18; term++)
-        {
-            expectDeclines(2 + term / 8 % 2, term, 1 + term % 4);
-        }
-
-        solo.raft.step(heartbeat(2, 18, 1, 0));
-        offer(2, 18, 1, 10, 1);
-        assertEquals(List.of("RECEIVING 0 of 1 to 2"), said());
-    }
-
-    @Test
-    void shouldAskForAShorterSnapshotInEveryTermIfTheTermsAreLongEnough()
-    {
-        follow(1, 1);
-        disk.isLong = true;
-        disk.isBusy = true;
-        for (int term = 2; term < 30; term++)
-        {
-            expectDeclines(2, term, 5);
-        }
-
-        disk.isBusy = false;
-        expectDeclines(3, 30, 4);
-    }
-
-    private void expectDeclines(final int leaderId, final long term, final int offers)
-    {
-        solo.raft.step(heartbeat(leaderId, term, 2, 0));
-        for (int attempt = 1; attempt <= offers; attempt++)
-        {
-            offer(leaderId, term, attempt, 10, 1);
-            assertEquals(List.of("BUSY 1 of " + attempt + " to " + leaderId), said(), "in term " + term);
-        }
-    }
-
-    @Test
-    void shouldPauseTheOffersOfADeclinedSnapshotWhileAShorterOneIsWritten()
-    {
-        leadAndRefuse();
-        disk.shorter = SnapshotSource.Shorter.BEING_WRITTEN;
-        int offers = 0;
-        for (int round = 1; round < 60; round++)
-        {
-            if (!said().isEmpty())
-            {
-                final int reason = ++offers < 4 ? 0 : SnapshotStatus.SHORTER_WANTED;
-                solo.raft.step(snapshotStatus(2, SnapshotStatus.BUSY, solo.raft.term(), offers, 8, reason, 0));
-            }
-            solo.pass(SoloRaft.HEARTBEAT_NS);
-            solo.accept(3, 0, round, 1, 0);
-        }
-        assertEquals(4, offers);
-
-        disk.shorter = SnapshotSource.Shorter.NONE;
-        solo.cycle();
-        assertEquals(List.of("offer 5 to 2"), said(), "the shorter snapshot has failed");
-        assertEquals("", disk.done);
-
-        disk.shorter = SnapshotSource.Shorter.DURABLE;
-        solo.cycle();
-        assertEquals("closed", disk.done);
     }
 
     @Test
@@ -475,69 +366,6 @@ class SnapshotTransferTest
         assertEquals(List.of("chunk 41 of 1 to 2"), said());
         solo.raft.step(snapshotStatus(2, SnapshotStatus.INSTALLED, solo.raft.term(), 1, 8, 0, 0));
         assertEquals("closed", disk.done);
-    }
-
-    /** Node 1 leads with its whole log. Node 2 has four entries, and cannot acknowledge them in this term. */
-    private void leadAFullPeer()
-    {
-        solo = new SoloRaft(3).holding(1, 1, 1, 1, 1, 1, 1, 1, 1, 1).start();
-        disk = new Disk(solo.log);
-        solo.raft.snapshots().connect(disk, disk);
-        solo.lead().cycle();
-        solo.reject(2, 1, 5, RaftLog.UNKNOWN_TERM);
-    }
-
-    /** Node 2 tells its room, and then only answers heartbeats. */
-    private void stayBehind(final long snapshotRoom)
-    {
-        final Introduction introduction = solo.introductionOf(2, 1);
-        introduction.isDiskFull = true;
-        introduction.snapshotRoom = snapshotRoom;
-        solo.raft.onIntroduction(2, introduction);
-        solo.sender.clear();
-        for (int i = 0; i < 40; i++)
-        {
-            solo.pass(SoloRaft.HEARTBEAT_NS);
-            solo.accept(2, 0, ++heartbeats, 1, 0);
-            solo.accept(3, 0, heartbeats, 1, solo.log.lastIndex());
-        }
-    }
-
-    @Test
-    void shouldOfferAFullPeerASnapshotOnlyIfItFits()
-    {
-        leadAFullPeer();
-        stayBehind(0);
-        stayBehind(LENGTH - 1);
-        assertEquals(List.of(), said());
-
-        stayBehind(LENGTH);
-        assertTrue(said().contains("offer 1 to 2"));
-        assertEquals("", disk.done);
-    }
-
-    @Test
-    void shouldKeepSendingEntriesToAFullPeerAndEndTheTransferWhenItHasRoom()
-    {
-        leadAFullPeer();
-        stayBehind(LENGTH);
-        assertEquals(4, solo.sender.sent(PeerMessage.Append.class, 2).getLast().prevIndex());
-
-        stayBehind(0);
-        assertEquals("closed", disk.done);
-    }
-
-    @Test
-    void shouldAskForNoFurtherSnapshotWhenAFullPeerHasInstalledOne()
-    {
-        leadAFullPeer();
-        stayBehind(LENGTH);
-        solo.raft.step(snapshotStatus(2, SnapshotStatus.INSTALLED, solo.raft.term(), said().size(), 8, 0, 0));
-        disk.askedFromIndex = 0;
-        solo.cycle();
-
-        assertEquals(0, disk.askedFromIndex);
-        assertEquals(8, solo.sender.sent(PeerMessage.Append.class, 2).getLast().prevIndex());
     }
 
     @Test

@@ -8,6 +8,7 @@ import java.util.List;
 public final class RecordingOperator implements ClusterListener
 {
     public final List<String> heard = new ArrayList<>();
+    public final List<String> limits = new ArrayList<>();
 
     @Override
     public void onAwaited(final int[] silentIds, final int[] differentIds)
@@ -58,27 +59,15 @@ public final class RecordingOperator implements ClusterListener
     }
 
     @Override
-    public void onLittleMemory(final long capacity, final long stateLimit)
+    public void onTooSmall(final int memberId, final String lack)
     {
-        heard.add("room for " + capacity + " of " + stateLimit);
+        limits.add(memberId + " " + lack);
     }
 
     @Override
-    public void onLittleTimerMemory(final int capacity, final int timerLimit)
+    public void onLimit(final String text, final boolean isLow)
     {
-        heard.add("room for " + capacity + " of " + timerLimit + " timers");
-    }
-
-    @Override
-    public void onLittleReplyMemory(final long capacity, final long replyLimit)
-    {
-        heard.add("room for " + capacity + " of " + replyLimit + " bytes of replies");
-    }
-
-    @Override
-    public void onLittleKeyMemory(final long capacity, final long keyLimit)
-    {
-        heard.add("room for " + capacity + " of " + keyLimit + " bytes of keys");
+        limits.add((isLow ? "low: " : "") + text);
     }
 
     @Override

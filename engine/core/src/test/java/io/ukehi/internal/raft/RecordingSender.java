@@ -17,7 +17,6 @@ public final class RecordingSender implements PeerSender
     private final List<String> snapshots = new ArrayList<>();
     private final Map<Integer, Boolean> routineByPeer = new HashMap<>();
     private boolean isBackPressured;
-    private long snapshotRoom;
 
     /** Keeps everything. */
     public RecordingSender(final int fromId)
@@ -82,20 +81,6 @@ public final class RecordingSender implements PeerSender
     public boolean wasRoutine(final int peerId)
     {
         return routineByPeer.get(peerId);
-    }
-
-    /** Notes the room that a member tells, and sends nothing. */
-    @Override
-    public boolean sendIntroduction(final int toId, final Introduction introduction)
-    {
-        snapshotRoom = introduction.snapshotRoom;
-        return false;
-    }
-
-    /** As in the last introduction. */
-    public long snapshotRoom()
-    {
-        return snapshotRoom;
     }
 
     /** Messages about snapshots, one line for each; they are not part of {@link #sent()}. */

@@ -289,7 +289,7 @@ class LogSourceTest extends ReplicaHarness implements StreamSink
         mirror(2, 1, 0, 1_000_000);
         send();
 
-        assertEquals(List.of(EntryRules.OLD_TIMER, 0), timerRules);
+        assertEquals(List.of(EntryRules.OLD_LOG, 0), timerRules);
     }
 
     @Test

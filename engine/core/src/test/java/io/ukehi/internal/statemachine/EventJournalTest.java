@@ -134,7 +134,7 @@ class EventJournalTest
 
         final EventJournal.Cursor cursor = journal.new Cursor();
         cursor.seek(oldIndex);
-        assertEquals(EntryRules.OLD_TIMER, cursor.logRules());
+        assertEquals(EntryRules.OLD_LOG, cursor.logRules());
         cursor.seek(oldIndex + 2);
         assertEquals(EntryRules.ID_JUMPS, cursor.logRules());
         cursor.seek(newIndex);

@@ -50,7 +50,7 @@ class PeerVersionsTest extends PeerMessageTest
         own.isDoubtful = true;
         own.isLogShort = true;
         own.isDiskSlow = true;
-        own.snapshotRoom = 9;
+        own.limitCauses = 9;
         own.timerCapacity = 10;
         own.replyCapacity = 11;
         own.lowestRulesVersion = 2;
@@ -58,7 +58,7 @@ class PeerVersionsTest extends PeerMessageTest
         own.address.wrap(new byte[]{'a'});
         publisher.sendIntroduction(PeerMessageSamples.TO_ID, own);
         adapter.introductions((fromId, said) -> handler.lines.add(List.of(said.identity, said.runId, said.term,
-            said.lastIndex, said.lastTerm, said.isDoubtful, said.isLogShort, said.isDiskSlow, said.snapshotRoom,
+            said.lastIndex, said.lastTerm, said.isDoubtful, said.isLogShort, said.isDiskSlow, said.limitCauses,
             said.timerCapacity, said.replyCapacity, said.lowestRulesVersion, said.rulesVersion) + said.addressText()));
 
         adapter.onMessage(new UnsafeBuffer(link.message), 0, link.message.length);

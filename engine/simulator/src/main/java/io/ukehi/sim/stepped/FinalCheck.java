@@ -12,6 +12,7 @@ import io.ukehi.internal.cli.offline.GroupRestore;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.raft.KeyTerms;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.replica.ReplicaLimits;
 import io.ukehi.internal.replica.SnapshotPolicy;
@@ -244,6 +245,7 @@ public final class FinalCheck extends SteppedCluster<FinalCheck.Member>
     private void replace()
     {
         final int[] voters = settledMembers().voters();
+        final KeyTerms keys = settledMembers().keys();
         final int oldId = voters[random.nextInt(voters.length)];
         final int id = members.stream().mapToInt(member -> member.id).max().orElseThrow() + 1;
         say("member " + id + " replaces member " + oldId);
@@ -252,7 +254,7 @@ public final class FinalCheck extends SteppedCluster<FinalCheck.Member>
         {
             old.end(true, SteppedMember.NEVER);
         }
-        add(id);
+        add(id).keys = keys;
         order(raft -> raft.reconfigure(raft.configuration().replace(oldId, id, SteppedMember.addressOf(id))),
             now -> now.isVoter(id) && !now.isMember(oldId), PATIENCE_STEPS, "the final check: a member is replaced");
         old.stopReplica();
@@ -312,6 +314,8 @@ public final class FinalCheck extends SteppedCluster<FinalCheck.Member>
     {
         private LongSupplier state;
         private boolean hasRunChanged;
+        /** A new member must have room for the keys, or it would not become a voter. */
+        private KeyTerms keys = KeyTerms.NONE;
 
         private Member(final int id)
         {
@@ -333,7 +337,9 @@ public final class FinalCheck extends SteppedCluster<FinalCheck.Member>
         @Override
         protected RaftConfig raftConfig()
         {
-            return new RaftConfig(id);
+            final RaftConfig config = new RaftConfig(id);
+            config.keys = keys;
+            return config;
         }
 
         @Override

@@ -14,6 +14,7 @@ import io.ukehi.table.BufferTable;
 import io.ukehi.table.RefusedException;
 import io.ukehi.table.TableMachine;
 import java.lang.reflect.Proxy;
+import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -99,6 +100,38 @@ class TimerRuleTest
     {
         final long index = log.lastIndex() + 1;
         assertTrue(log.append(type, 1, index, index * SECOND_NS, payload, 0, length) > 0);
+    }
+
+    /** A machine may put these words into a reply, which the digests cover. */
+    @Test
+    void shouldRefuseACommandOfAnOldLogInTheWordsOfItsRelease()
+    {
+        final List<String> words = new ArrayList<>();
+        for (final int protocol : new int[]{LogRules.PRESENT - 1, LogRules.PRESENT})
+        {
+            replay(protocol, new Payouts()
+            {
+                @Override
+                protected void apply(
+                    final CommandHeader header, final DirectBuffer buffer, final int at, final int length,
+                    final Reply reply)
+                {
+                    applyTimer(header, 0);
+                }
+
+                @Override
+                protected void onRefused(
+                    final RefusedException refusal, final CommandHeader header, final DirectBuffer buffer, final int at,
+                    final int length, final Reply reply)
+                {
+                    words.add(refusal.getMessage());
+                }
+            });
+        }
+
+        assertEquals("the state would exceed the limit on which the members have agreed: remove rows, or give all " +
+            "members more direct memory", words.getFirst());
+        assertTrue(words.getLast().contains("memory or disk"), words::toString);
     }
 
     @Test

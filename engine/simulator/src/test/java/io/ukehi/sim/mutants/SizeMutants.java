@@ -12,22 +12,29 @@ final class SizeMutants
     static List<Mutant> all()
     {
         return List.of(
-            of("a limit stays while any member has room", 135, "consensus/ClusterLimits",
-                "needed <= capacity ? Math.min(fitting, capacity) : fitting", "fitting"),
+            of("a limit never falls", 135, "consensus/ClusterLimits", "least > inForce || most < inForce",
+                "least > inForce || Long.MAX_VALUE == inForce || Integer.MAX_VALUE == inForce"),
+            of("a learner lowers a limit", 135, "consensus/ClusterLimits", "return follow(limit.of(current), least,",
+                "for (final int id : current.members()) least = isHeard(id) ? Math.min(least, capacityOf(id, limit)) " +
+                ": least; return follow(Math.min(least, limit.of(current)), least,"),
             of("a small member becomes a voter", 135, "consensus/Reconfiguration",
-                "null == state.clusterLimits.exceededAt(id)", "true"),
-            of("a default falls below the use", 135, "replica/MemberRoom",
-                "keysByPlan = Math.max(keysByPlan, offered);", ""),
+                "null != state.clusterLimits.exceededAt(id)", "false"),
             of("the state's limit ignores the disk", 135, "replica/Room",
                 "Math.min(state, rest - fittingKeys)", "state"),
-            of("the keys' limit ignores other files", 135, "replica/MemberRoom", "if (space > 0)", "if (false)"),
-            of("a restart raises the keys' limit", 135, "replica/MemberRoom",
-                "isSpaceChecked || !agreed", "true || !agreed"),
+            of("capacities follow the free space", 135, "replica/MemberRoom",
+                "snapshots.store.totalLength()", "Math.min(snapshots.store.totalLength(), " +
+                "snapshots.store.freeLength() + snapshots.store.totalLength() / 2)"),
+            of("a member reads its disk's size once", 135, "replica/MemberRoom",
+                "plan.shareOf(diskLength) == snapshots.diskShare", "0 != snapshots.diskShare"),
+            of("a limit names the memory when the disk sets it", 135, "replica/RoomPlan",
+                "room.of(limit) < inMemory.of(limit)", "false"),
             of("a snapshot's length leaves out the keys", 136, "replica/SnapshotLength",
-                "engineLength = keysLength + ", "engineLength = "),
-            of("the log takes the snapshot's room", 136, "log/SpareSegments", "free >= leastReserved &&", "false &&"),
-            of("a small disk takes a snapshot of expired keys", 136, "consensus/SnapshotReceiver",
-                "DECLINED_OFFERS = 4", "DECLINED_OFFERS = 0").huntedBy("sim.scenario.sizes.SizesTest"),
+                "applier.keys().encodedLength() + ", ""),
+            of("own disk: the log takes the snapshot's room", 136, "log/SpareSegments", "0 != reserved &&", "false &&"),
+            of("shared disk: a full member gives up log that no snapshot has", 136, "replica/Retention",
+                "            return tailFrom;", "            return log.isFull() ? log.lastIndex() : tailFrom;"),
+            of("shared disk: a member stays full when space returns", 136, "log/SegmentSupply",
+                "(isFull && clock", "(isFull && missingLength > 8L * config.segmentLength || isFull && clock"),
             of("a start needs free space", 136, "log/LogRecovery", "supply.segmentsFile = segmentsFile;",
                 "supply.segmentsFile = segmentsFile; storage.create(\"room\", 512, Storage.Mapping.PRIVATE)" +
                 ".allocate(512); storage.delete(\"room\");"));

@@ -15,6 +15,7 @@ import io.ukehi.internal.client.link.ClusterIdentities;
 import io.ukehi.internal.http.StatusRequest;
 import io.ukehi.internal.settings.KeyRoom;
 import io.ukehi.raft.MemberState;
+import org.json.JSONArray;
 import org.json.JSONObject;
 
 import java.io.IOException;
@@ -52,14 +53,20 @@ final class HttpStatus
      * @param certificate what it says about its certificate; null without security.
      * @param clockOffsetSeconds how far the members' clocks are ahead of cluster time.
      * @param keys what it says about its request keys; null if it has none.
-     * @param tooSmall what it lacks for the cluster's data; null if it lacks nothing.
+     * @param tooSmall what it lacks for the cluster's limits; null if it lacks nothing.
+     * @param limits what a leader says about the limits and their causes.
      * @param certificateEnd when that certificate or one of its issuers expires, in ISO 8601; null without security.
      */
     record Answer(
-        InetSocketAddress address, String prefix, int groupId, int groupCount, MemberStatus status, boolean isDiskFull,
+        InetSocketAddress address, String prefix, int groupId, int groupCount, MemberStatus status,
+        long missingDiskBytes, List<String> limits,
         long leaderCommitIndex, String plain, String certificate, String certificateEnd, boolean isCertificateRefused,
         ArchiveStatus archive, double clockOffsetSeconds, String keys, String tooSmall, int clientProtocol)
     {
+        boolean isDiskFull()
+        {
+            return missingDiskBytes > 0;
+        }
     }
 
     /**
@@ -113,7 +120,9 @@ final class HttpStatus
                 hostOf(address), address.getPort(), prefix + StatusRequest.PATH, timeoutNs)));
             return context.clusterId() != status.number("clusterId") ? null : new Answer(
                 address, prefix, (int)status.number("groupId"), status.values.optInt("groups", 1), status.member(),
-                status.values.getBoolean("isDiskFull"), status.number("leaderCommitIndex"), status.plain(),
+                status.values.optLong("missingDiskBytes"),
+                status.values.optJSONArray("limits", new JSONArray()).toList().stream().map(String::valueOf).toList(),
+                status.number("leaderCommitIndex"), status.plain(),
                 status.values.optString("certificate", null), status.values.optString("certificateEnd", null),
                 status.values.optBoolean("isCertificateRefused"), ArchiveStatus.of(status.values),
                 status.values.getDouble("clockOffsetSeconds"), keysOf(status.values),

@@ -34,10 +34,10 @@ import picocli.CommandLine.Option;
         "Prints the status of each member and the last check that it has passed, in each group if there are " +
             "several. Exit code 1 if there is no leader, a member does not answer or its certificate has expired, a " +
             "voter has long been cut off or has lost its data, a listed node was never added or has been removed, " +
-            "a member says over HTTP that it is too small for the cluster's data, " +
+            "a member says over HTTP that it is too small for the cluster's limits (not with --wait), " +
             "the members' states differ, a member waits at a failed entry, or members belong to different clusters, " +
             "or to another one than ukehi.client.cluster.identity names.",
-        "If the cluster has request keys and the command reaches the leader's HTTP port, it also prints how many " +
+        "If the command reaches the leader's HTTP port, it also prints the limits with their causes, and how many " +
             "new keys a second the cluster can take without reaching their limit.",
         "With --output json, the fields of each member include upToDateVoters, spareVoters and cutOffId (0 except " +
             "at the leader); rulesVersion (-1 if unknown), lowestRulesVersion and highestRulesVersion; " +
@@ -102,11 +102,12 @@ final class StatusCommand extends ClusterCommand
         }
     }
 
+    /** A rolling restart that lowers a limit waits between members that are too small until it has ended. */
     private boolean isGood(final List<StatusSource.Group> groups)
     {
         return groups.stream().allMatch(group -> !group.isForeign() && !group.isAnyLockedOut() &&
-            group.answers().stream().allMatch(answer -> null == answer.tooSmall()) &&
-            group.outsiders().isEmpty() && isHealthy(group.status()) && (null == waitSeconds || isWhole(group)));
+            group.outsiders().isEmpty() && isHealthy(group.status()) && (null != waitSeconds ? isWhole(group) :
+            group.answers().stream().allMatch(answer -> null == answer.tooSmall())));
     }
 
     private static boolean isHealthy(final ClusterStatus status)
@@ -176,6 +177,8 @@ final class StatusCommand extends ClusterCommand
             if (answer.status().nodeId() == member.nodeId())
             {
                 object.put("clockOffsetSeconds", answer.clockOffsetSeconds());
+                object.computeIfAbsent("limits", name -> answer.limits().isEmpty() ? null : answer.limits());
+                object.put("missingDiskBytes", answer.missingDiskBytes());
                 object.computeIfAbsent("tooSmall", name -> answer.tooSmall());
             }
             if (answer.status().nodeId() == member.nodeId() && null != answer.archive())
@@ -276,7 +279,7 @@ final class StatusCommand extends ClusterCommand
         System.out.println(String.format(Locale.ROOT, "store %.1f MiB", member.stateSize() / MIB) +
             (member.stateLimit() < 0 ? "" : " of " + Math.round(member.stateLimit() / MIB) + " MiB (" + percent +
             " %)" + (percent < NEARLY_FULL_PERCENT ? "" :
-            ": it refuses writes when it is full. Delete keys, or give all members more memory")));
+            ": it refuses writes when it is full. Delete keys, or raise the limit")));
     }
 
     /** Members get lines of their own only while their programs differ. */

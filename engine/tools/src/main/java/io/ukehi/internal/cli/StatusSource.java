@@ -57,14 +57,19 @@ final class StatusSource implements AutoCloseable
         /** Lines with what members say only over HTTP. */
         List<String> notes()
         {
-            return answers.stream().flatMap(answer -> Stream.of(
-                answer.isDiskFull() ? "has a full disk: make room for its data directory" : null, answer.plain(),
+            final Stream<String> limits = answers.stream()
+                .filter(answer -> answer.status().nodeId() == status.leaderId())
+                .flatMap(answer -> answer.limits().stream());
+            return Stream.concat(limits, answers.stream().flatMap(answer -> Stream.of(
+                !answer.isDiskFull() ? null :
+                "has a full disk: its data directory needs " + answer.missingDiskBytes() + " more bytes",
+                answer.plain(),
                 null == answer.tooSmall() ? null : "is too small: it " + answer.tooSmall(),
                 answer.certificate(), null == answer.archive() ? null : answer.archive().note(),
                 answer.status().nodeId() == status.leaderId() ? answer.keys() : null,
                 answer.status().nodeId() != status.leaderId() || Math.abs(answer.clockOffsetSeconds()) < 1 ? null :
                 "finds that " + ClusterTimeText.describe(answer.clockOffsetSeconds()))
-                .filter(Objects::nonNull).map(note -> String.format("%6d  %s", answer.status().nodeId(), note)))
+                .filter(Objects::nonNull).map(note -> String.format("%6d  %s", answer.status().nodeId(), note))))
                 .toList();
         }
 

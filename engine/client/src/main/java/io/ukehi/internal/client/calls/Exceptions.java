@@ -2,6 +2,7 @@ package io.ukehi.internal.client.calls;
 
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
+import io.ukehi.internal.settings.LimitCauses;
 
 /** Makes the exceptions that end calls. Their classes are API, and the API lies above all parts of the client. */
 public interface Exceptions
@@ -14,7 +15,7 @@ public interface Exceptions
     RuntimeException rejected(ReplyCode code, String message);
 
     /** For a command that the cluster has ended with this code, in the entry with this index. */
-    RuntimeException rejected(ReplyCode code, long index);
+    RuntimeException rejected(ReplyCode code, long index, LimitCauses causes);
 
     RuntimeException unknown(long correlationId, String message);
 

@@ -111,7 +111,8 @@ public final class Explanations
     {
         final ReplyCode code = session.obstacle();
         return null == code ? "" : ReplyCode.REJECTED_STORAGE == code ?
-            ": the leader's storage takes no writes: make room on its disk (REJECTED_STORAGE)" :
+            ": the leader's storage takes no writes: make room on its disk, for as many bytes as " +
+            "\"ukehi status\" says (REJECTED_STORAGE)" :
             ": the leader now takes only commands of up to " + core.maxCommandLength() + " bytes (REJECTED_TOO_LARGE)";
     }
 

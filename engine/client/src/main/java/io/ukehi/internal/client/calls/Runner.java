@@ -1,5 +1,7 @@
 package io.ukehi.internal.client.calls;
 
+import io.ukehi.internal.settings.LimitCauses;
+
 /** What runs an {@code AsyncClient}: its {@link ClientThreads}, or a simulator. Any thread may call these methods. */
 public interface Runner
 {
@@ -14,6 +16,12 @@ public interface Runner
 
     /** Makes a subscription, and sees to it that its events are delivered. */
     MessageQueue startSubscription();
+
+    /** What sets the cluster's limits, as far as the client knows. */
+    default LimitCauses limitCauses()
+    {
+        return LimitCauses.UNKNOWN;
+    }
 
     boolean hasEnded();
 

@@ -7,6 +7,7 @@ import io.ukehi.internal.client.reads.PushReceiver;
 import io.ukehi.internal.client.reads.PushSubscriptions;
 import io.ukehi.internal.client.session.CommandHead;
 import io.ukehi.internal.os.PerThread;
+import io.ukehi.internal.settings.LimitCauses;
 import io.ukehi.once.Sender;
 import io.ukehi.push.MessageListener;
 import io.ukehi.push.Position;
@@ -129,6 +130,11 @@ public final class Submitter
         }
         runner.wake();
         return true;
+    }
+
+    public LimitCauses limitCauses()
+    {
+        return runner.limitCauses();
     }
 
     public boolean isClosed()

@@ -194,7 +194,7 @@ public final class WaitingCalls<L> implements OutcomeSink
     {
         final ExpandableArrayBuffer reply = new ExpandableArrayBuffer();
         final int length = request(head, new UnsafeBuffer(bytes), 0, bytes.length, reply, listener);
-        return new Ended(replyCode, replyIndex, replyToken, DirectBuffers.copyOf(reply, 0, length));
+        return new Ended(replyCode, replyIndex, replyToken, DirectBuffers.copyOf(reply, 0, length), core.limitCauses());
     }
 
     /** Waits until the client has its sender's name, and the replies of earlier holders. */
@@ -251,7 +251,7 @@ public final class WaitingCalls<L> implements OutcomeSink
             command.throwIfFailed();
             if (ReplyCode.FAILED == replyCode)
             {
-                throw exceptions.rejected(replyCode, replyIndex);
+                throw exceptions.rejected(replyCode, replyIndex, core.limitCauses());
             }
             return fitting("the command is committed, but its reply");
         }

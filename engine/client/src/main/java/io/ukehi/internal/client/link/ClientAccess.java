@@ -1,6 +1,7 @@
 package io.ukehi.internal.client.link;
 
 import io.ukehi.internal.assertion.Invariant;
+import io.ukehi.internal.settings.LimitCauses;
 
 import java.lang.invoke.MethodHandles;
 import java.util.concurrent.atomic.AtomicReference;
@@ -75,6 +76,9 @@ public abstract class ClientAccess<C, A>
 
     /** Begins to close a client, and returns what tells whether it has ended. */
     public abstract BooleanSupplier beginClose(A client);
+
+    /** What sets the cluster's limits, as far as an {@code AsyncClient} or a {@code UkehiClient} knows. */
+    public abstract LimitCauses limitCauses(AutoCloseable client);
 
     /** The latest session of a {@code UkehiClient}, also after its end. */
     public abstract long lastSessionId(AutoCloseable client);

@@ -6,12 +6,12 @@ import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.protocol.EntryType;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.KeyTerms;
-import io.ukehi.internal.replica.MemberRoom;
-import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.replica.ReplicaLimits;
 import io.ukehi.internal.replica.Room;
+import io.ukehi.internal.replica.RoomPlan;
 import io.ukehi.internal.replica.SessionLimits;
 import io.ukehi.internal.replica.SnapshotPolicy;
+import io.ukehi.internal.settings.LimitCause;
 import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.internal.statemachine.SessionState;
 import io.ukehi.sim.environment.SmallStorage;
@@ -30,78 +30,142 @@ final class SizedMember extends SteppedMember
     private static final long CLIENT_ID = 1;
     private static final SessionLimits ONE_CLIENT = new SessionLimits(1, SESSIONS.timeoutNs(), 32, SEGMENT, SEGMENT);
 
+    boolean isEnlarged;
     private final Sizes world;
     private final UnsafeBuffer payload = new UnsafeBuffer(new byte[COMMAND_LENGTH]);
     /** A slow disk lets the log grow while a snapshot is written. */
     private final int snapshotSteps = random.between(1, 4);
-    /** What other files leave of the file system for good. */
+    /** The size of the file system, and the bytes of it that other programs keep. */
     private long diskLength = random.between(18 * SEGMENT, 64 * SEGMENT);
+    private long takenLength;
     private long stateMemory;
     private long keyMemory;
-    /** The default is a cautious part of the memory. */
-    private long defaultKeys;
-    /** Until this step, the member may go by the space that other programs have left for a while. */
-    private int crowdedUntilStep;
+    private boolean isKeysLimitSet;
+    /** Whether the volume has shrunk under the member's files. */
+    private boolean hasShrunk;
+    /** Whether the cluster's data may have outgrown this member's disk, under limits that did not fit it. */
+    private boolean wasOvertaxed;
 
     SizedMember(final Sizes world, final int id)
     {
         super(world, id, world.random.split(id));
         this.world = world;
-        disk.capacity(diskLength);
+        takenLength = world.areDisksShared ? random.nextInt(8) * diskLength : 0;
+        resizeDisk(diskLength + takenLength);
         changeMemory();
     }
 
     void changeMemory()
     {
         stateMemory = random.between(SEGMENT, MAX_MEMORY >> random.nextInt(4));
-        keyMemory = world.isKeyMemoryAmple ? MAX_MEMORY : random.between(SEGMENT, MAX_MEMORY >> random.nextInt(4));
-        defaultKeys = keyMemory >> random.nextInt(world.isKeyMemoryAmple ? 2 : 4);
+        keyMemory = random.between(SEGMENT, MAX_MEMORY >> random.nextInt(4));
+        isKeysLimitSet = random.nextBoolean();
+        world.isResized = true;
         end(false, 0);
+    }
+
+    /** The volume grows or shrinks while the member runs. */
+    void changeDisk()
+    {
+        resizeDisk(takenLength + Math.max(disk.allocated(), random.between(18 * SEGMENT, 96 * SEGMENT)));
+    }
+
+    private void resizeDisk(final long length)
+    {
+        hasShrunk |= null != replica && length < diskLength;
+        diskLength = length;
+        disk.totalLength(length);
+        disk.capacity(length - takenLength);
+        world.isResized = true;
+        world.say(this + " has a disk of this size");
     }
 
     void enlarge()
     {
+        isEnlarged = true;
         stateMemory = 2 * MAX_MEMORY;
         keyMemory = 2 * MAX_MEMORY;
-        diskLength = 12 * MAX_MEMORY;
         end(false, 0);
-        disk.capacity(diskLength);
+        resizeDisk(Math.max(diskLength, takenLength + 12 * MAX_MEMORY));
     }
 
-    /** Another program takes the rest of the disk. */
+    /** Another program takes the rest of the disk for a while. */
     void leaveFree(final long length)
     {
-        disk.capacity(Math.min(diskLength, disk.allocated() + length));
-        crowdedUntilStep = Integer.MAX_VALUE;
+        disk.capacity(Math.min(diskLength - takenLength, disk.allocated() + length));
         world.say(this + " has only " + length + " bytes free");
     }
 
     void freeDisk()
     {
-        disk.capacity(diskLength);
-        crowdedUntilStep = world.steps + 60;
-        world.say(this + " has its whole disk again");
+        disk.capacity(diskLength - takenLength);
+        world.say(this + " has its space again");
     }
 
-    /** Whether the memory holds both limits, with the tolerance of a sixteenth, and the disk two snapshots of each. */
+    /**
+     * An operator gives a full member the bytes that it asks for, from other programs' files if there are any. A member
+     * that has always been within its limits gets no more than its own disk.
+     */
+    void giveMissingBytes()
+    {
+        final long missing = isReady() ? replica.room().missingLength() : 0;
+        if (missing > 0 && takenLength > 0)
+        {
+            takenLength -= Math.min(takenLength, missing);
+            freeDisk();
+        }
+        else if (missing > 0 && (hasShrunk || wasOvertaxed))
+        {
+            resizeDisk(diskLength + missing);
+        }
+    }
+
+    /** Takes the highest limits that the cluster has ever had, and the most bytes that it has used under them. */
+    void onPeaks(final long stateLimit, final long keysLimit, final long used)
+    {
+        wasOvertaxed |= 4 * used + 12 * SEGMENT > diskLength &&
+            !(isEnough(capacities().state(), stateLimit) && isEnough(capacities().keys(), keysLimit));
+    }
+
+    private static boolean isEnough(final long capacity, final long limit)
+    {
+        return capacity >= limit - limit / 16;
+    }
+
+    /** Whether the memory holds both limits, with the tolerance of a sixteenth, and the disk two snapshots of both. */
     boolean holds(final Configuration agreed)
     {
-        final long state = agreed.stateLimit() / 16 * 15;
-        final long keys = agreed.keys().limit() / 16 * 15;
-        return state <= stateMemory && keys <= keyMemory &&
-            hasDiskFor(Math.max(keys, world.areDisksShared ? 0 : state * world.writtenPercent / 100));
+        final long keys = agreed.keys().limit();
+        return isEnough(stateMemory, agreed.stateLimit()) && isEnough(keyMemory, keys) &&
+            2 * (agreed.stateLimit() + keys) <= diskLength;
     }
 
-    boolean hasDiskFor(final long snapshotLength)
+    boolean hasAmpleRoomFor(final Configuration agreed)
     {
-        return 2 * snapshotLength <= diskLength;
+        final long keys = agreed.keys().limit();
+        return agreed.stateLimit() <= stateMemory && keys <= keyMemory &&
+            Math.max(10 * (agreed.stateLimit() + keys), 40 * REPLY_MEMORY) + 12 * SEGMENT <= diskLength;
     }
 
-    boolean hasAmpleRoomFor(final Replica other)
+    boolean saysItIsTooSmall()
     {
-        final long keys = other.keys().usedBytes();
-        return other.stateSize() * 5 / 4 <= stateMemory && keys * 5 / 4 <= keyMemory &&
-            4 * (other.stateSize() + keys) + 12 * SEGMENT <= diskLength && world.steps > crowdedUntilStep;
+        return null != replica.raft().limits().lackOf(id);
+    }
+
+    private RoomPlan plan()
+    {
+        return new RoomPlan(new Room(stateMemory, 1, REPLY_MEMORY, keyMemory), true, isKeysLimitSet, 0,
+            5 * SEGMENT / 16, SEGMENT, 1, new AtomicLong());
+    }
+
+    Room capacities()
+    {
+        return plan().on(diskLength);
+    }
+
+    LimitCause causeOfStateCapacity()
+    {
+        return capacities().state() < stateMemory ? LimitCause.DISK : LimitCause.STATE_MEMORY;
     }
 
     @Override
@@ -120,7 +184,7 @@ final class SizedMember extends SteppedMember
     protected RaftConfig raftConfig()
     {
         final RaftConfig config = pacedBySteps(raftConfigOf(world.founders));
-        config.keys = new KeyTerms(defaultKeys, Sizes.RETENTION_STEPS * Sizes.STEP_NS);
+        config.keys = new KeyTerms(keyMemory, Sizes.RETENTION_STEPS * Sizes.STEP_NS);
         config.maxAppendBytes = SEGMENT / 2;
         return config;
     }
@@ -146,11 +210,7 @@ final class SizedMember extends SteppedMember
     @Override
     protected void beforeStart()
     {
-        final long fileSystem = (world.areDisksShared ? 100 : 1) * diskLength;
-        final long length = Room.snapshotLengthFor(fileSystem, SEGMENT);
-        replica.room().plan(new MemberRoom.Plan(
-            new Room(stateMemory, 1, REPLY_MEMORY, defaultKeys).within(length, defaultKeys == keyMemory),
-            new Room(stateMemory, 1, REPLY_MEMORY, keyMemory), fileSystem, length, 1, new AtomicLong()));
+        replica.room().plan(plan());
     }
 
     @Override
@@ -192,8 +252,9 @@ final class SizedMember extends SteppedMember
     @Override
     public String toString()
     {
-        return super.toString() + " [disk " + diskLength + ", memory " + stateMemory + " and " + defaultKeys + " to " +
-            keyMemory + (null == replica ? "" : ", use " + replica.stateSize() + " and " + replica.keys().usedBytes() +
-            (log.isFull() ? ", full" : "")) + "]";
+        return super.toString() + " [disk " + diskLength + " less " + takenLength + ", memory " + stateMemory +
+            " and " + keyMemory + (null == replica ? "" :
+            ", use " + replica.stateSize() + " and " + replica.keys().usedBytes() +
+            (log.isFull() ? ", full" : "") + ", lacks " + replica.room().missingLength()) + "]";
     }
 }

@@ -1,23 +1,28 @@
 package io.ukehi.sim.scenario.sizes;
 
+import io.ukehi.internal.consensus.Raft;
+import io.ukehi.internal.consensus.SharedLimit;
 import io.ukehi.internal.raft.Configuration;
-import io.ukehi.internal.replica.Replica;
 import io.ukehi.sim.environment.SimClock;
 import io.ukehi.sim.environment.SmallStorage;
 import io.ukehi.sim.stepped.SteppedCluster;
 import io.ukehi.sim.stepped.SteppedMember;
+import java.util.Comparator;
 import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.function.BooleanSupplier;
 
 /**
  * A small simulation of members with unequal memory and disks. The state grows and shrinks, request keys come in
  * bursts, other programs fill the disks, and an operator resizes and replaces members. The rules are:
  * <ul>
- *   <li>Each agreed limit fits each voter's memory and disk, or that voter says that it is too small.</li>
- *   <li>A member becomes a voter only if the limits fit it, and does become one if the use fits it.</li>
- *   <li>The keys' limit does not rise beyond a voter's disk, even while that voter restarts.</li>
- *   <li>No limit falls below a use that fits all members.</li>
- *   <li>A member starts on a full disk. When the keys have expired and other programs have freed what they took, all
- *   members take commands again, without an operator.</li>
+ *   <li>On a disk of its own, a member within its limits always recovers unaided.</li>
+ *   <li>On a shared disk it loses nothing, and starts even if that is full. It recovers once space returns, or it gets
+ *   the bytes that it asks for.</li>
+ *   <li>Each limit lies between the least and the greatest capacity of the voters, and the leader names its cause. It
+ *   changes only when a member is resized or replaced, and never with the free space.</li>
+ *   <li>Each limit fits each member's memory and disk, or that member says that it is too small.</li>
+ *   <li>A learner lowers no limit. It becomes a voter only if the limits fit it, and does become one if they do.</li>
  * </ul>
  */
 public final class Sizes extends SteppedCluster<SizedMember>
@@ -27,8 +32,9 @@ public final class Sizes extends SteppedCluster<SizedMember>
     static final int RETENTION_STEPS = 300;
 
     private static final int PATIENCE_STEPS = 6_000;
-    /** Members look at their room twice a second, and a change takes an entry. */
+    /** Members look at their disks once a second, and a change takes an entry. */
     private static final int AGREEMENT_STEPS = 40;
+    private static final int AID_STEPS = 100;
 
     /** What the leader proposes. */
     enum Load
@@ -37,17 +43,21 @@ public final class Sizes extends SteppedCluster<SizedMember>
     }
 
     final int founders = random.nextInt(3) > 0 ? 3 : 1;
-    /** Whether other files take most of each file system from the beginning. The state then stays small. */
+    /** Whether other files take much of each file system from the beginning. */
     final boolean areDisksShared = 0 == random.nextInt(4);
     /** The share of the state's size that its snapshot has. */
     final int writtenPercent = random.nextBoolean() ? 100 : random.between(40, 100);
     final int commandsPerStep = random.between(2, 10);
-    /** Whether the memory holds more keys than a shared disk does, so that only the free space limits the keys. */
-    final boolean isKeyMemoryAmple = areDisksShared && random.nextBoolean();
     Load load = Load.NONE;
+    /** Whether members have been resized or replaced since the limits were last checked. */
+    boolean isResized;
 
     private int lastId;
     private Configuration agreed;
+    private boolean hasSettled;
+    private long peakStateLimit;
+    private long peakKeysLimit;
+    private long peakUse;
 
     public Sizes(final long seed)
     {
@@ -75,34 +85,29 @@ public final class Sizes extends SteppedCluster<SizedMember>
             }
             settle();
         }
-        if (isKeyMemoryAmple)
-        {
-            replaceAfterBurst();
-        }
-        awaitExpiry();
+        awaitRecovery(() -> isLevel() && 0 == leader().replica.keys().count(), "all keys expire");
         load = Load.KEYS;
-        await(() -> members.stream().allMatch(member -> member.isReady() && member.replica.keys().count() > 0),
-            PATIENCE_STEPS, "the cluster takes a new key");
+        awaitRecovery(() -> members.stream().allMatch(member -> member.isReady() && member.replica.keys().count() > 0),
+            "the cluster takes a new key");
     }
 
-    private void awaitExpiry()
+    /** Only members on shared disks, and those that were beyond their limits, get any help. */
+    private void awaitRecovery(final BooleanSupplier isRecovered, final String what)
     {
-        await(() -> isLevel() && 0 == leader().replica.keys().count(), PATIENCE_STEPS, "all keys expire");
-    }
-
-    /** The new member has room for the state, but perhaps not for the keys in the leader's snapshot and log. */
-    private void replaceAfterBurst()
-    {
-        members.forEach(SizedMember::enlarge);
-        settle();
-        work();
-        awaitExpiry();
-        replace();
+        final int firstStep = steps;
+        await(() ->
+        {
+            if (0 == (steps - firstStep + 1) % AID_STEPS)
+            {
+                members.forEach(SizedMember::giveMissingBytes);
+            }
+            return isRecovered.getAsBoolean();
+        }, PATIENCE_STEPS, what);
     }
 
     private void work()
     {
-        load = areDisksShared || random.nextBoolean() ? Load.KEYS : Load.values()[random.between(1, 4)];
+        load = random.nextBoolean() ? Load.KEYS : Load.values()[random.between(1, 4)];
         say("the load is " + load);
         pass(random.between(10, 200));
         load = Load.NONE;
@@ -111,37 +116,68 @@ public final class Sizes extends SteppedCluster<SizedMember>
     private boolean isLevel()
     {
         return null != settledMembers() &&
-            members.stream().allMatch(member -> member.isLevelWith(leader()) && !member.log.isFull());
+            members.stream().allMatch(
+                member -> member.isLevelWith(leader()) && 0 == member.replica.room().missingLength());
     }
 
-    /** Waits for rest, checks the limits, and enlarges the members that say that they are too small. */
+    /** Waits for rest, checks the limits, and enlarges some members that say that they are too small. */
     private void settle()
     {
-        await(this::isLevel, PATIENCE_STEPS, "the cluster recovers from full disks");
+        do
+        {
+            hasSettled = false;
+            isResized = false;
+            // A restarted follower may get entries before the leader accepts its introductions.
+            awaitRecovery(() -> isLevel() && leader().replica.raft().voterCount().upToDate() == members.size(),
+                "the cluster recovers from full disks");
+            pass(AGREEMENT_STEPS);
+            awaitRecovery(this::isLevel, "the cluster recovers from full disks");
+        }
+        while (isResized);
+        hasSettled = true;
+        checkLimits(settledMembers());
         for (final SizedMember member : members)
         {
-            pass(AGREEMENT_STEPS / members.size());
-            await(() -> isLevel() && (member.holds(settledMembers()) || null != member.replica.room().lack()),
-                10 * AGREEMENT_STEPS, "each limit fits " + member + ", or it says that it is too small");
-            if (null != member.replica.room().lack())
+            if (member.saysItIsTooSmall() && random.nextBoolean())
             {
-                check(!member.hasAmpleRoomFor(member.replica), "a member with room is not called too small", member);
                 member.enlarge();
-                await(this::isLevel, PATIENCE_STEPS, "a larger member catches up");
             }
+        }
+    }
+
+    private void checkLimits(final Configuration now)
+    {
+        final List<SizedMember> voters = members.stream().filter(member -> now.isVoter(member.id)).toList();
+        for (final SharedLimit limit : SharedLimit.ALL)
+        {
+            final LongSummaryStatistics range =
+                voters.stream().mapToLong(member -> member.capacities().of(limit)).summaryStatistics();
+            check(range.getMin() <= limit.of(now) && limit.of(now) <= range.getMax(),
+                "a limit lies between the voters' capacities", limit);
+        }
+        final SizedMember smallest =
+            voters.stream().min(Comparator.comparingLong(member -> member.capacities().state())).orElseThrow();
+        check(smallest.causeOfStateCapacity().at(smallest.id) == leader().replica.raft().limits().causeOf(
+            SharedLimit.STATE), "the leader names the cause of a limit", smallest);
+        for (final SizedMember member : members)
+        {
+            check(member.saysItIsTooSmall() ? !member.hasAmpleRoomFor(now) : member.holds(now),
+                "a member says that it is too small if a limit does not fit it, and only then", member);
         }
     }
 
     private void resize()
     {
         final boolean isAll = random.nextBoolean();
-        members.stream().filter(member -> isAll || random.nextBoolean()).forEach(SizedMember::changeMemory);
+        members.stream().filter(member -> isAll || random.nextBoolean())
+            .forEach(random.nextBoolean() ? SizedMember::changeMemory : SizedMember::changeDisk);
     }
 
     /** The old member may have been dead since before the leader's start, or be removed first. */
     private void replace()
     {
-        await(this::isLevel, PATIENCE_STEPS, "the cluster recovers from full disks");
+        awaitRecovery(this::isLevel, "the cluster recovers from full disks");
+        isResized = true;
         final SizedMember old = members.get(random.nextInt(members.size()));
         if (members.size() > 1)
         {
@@ -150,42 +186,42 @@ public final class Sizes extends SteppedCluster<SizedMember>
             members.stream().filter(member -> random.nextBoolean()).forEach(member -> member.end(false, 0));
             if (random.nextBoolean())
             {
+                awaitRecovery(this::isLevel, "the others go on");
                 order(raft -> raft.reconfigure(raft.configuration().minus(old.id)), now -> !now.isMember(old.id),
                     PATIENCE_STEPS, "a member is removed");
                 work();
             }
         }
-        await(this::isLevel, PATIENCE_STEPS, "the others go on");
+        awaitRecovery(this::isLevel, "the others go on");
         final SizedMember added = new SizedMember(this, ++lastId);
         members.add(added);
-        if (!added.hasAmpleRoomFor(leader().replica) && !add(added, old, steps + 4 * AGREEMENT_STEPS))
-        {
-            added.enlarge();
-        }
-        add(added, old, Integer.MAX_VALUE);
+        add(added, old);
         old.stopReplica();
         members.remove(old);
     }
 
-    private boolean add(final SizedMember added, final SizedMember old, final int untilStep)
+    /** A member that is too small stays a learner for a while, until the operator enlarges it. */
+    private void add(final SizedMember added, final SizedMember old)
     {
         final String address = SteppedMember.addressOf(added.id);
-        for (int left = PATIENCE_STEPS; steps < untilStep; left--)
+        final int firstStep = steps;
+        awaitRecovery(() ->
         {
-            check(left > 0, "a member with room for the use becomes a voter", added);
             final Configuration now = settledMembers();
-            if (null != now && now.isVoter(added.id))
+            if (null == now || now.isVoter(added.id))
             {
-                return true;
+                return null != now;
             }
-            if (null != now)
+            final Raft raft = leader().replica.raft();
+            if (steps - firstStep > 3 * AGREEMENT_STEPS && null != raft.limits().lackOf(added.id) && !added.isEnlarged)
             {
-                leader().replica.raft().reconfigure(
-                    now.isMember(old.id) ? now.replace(old.id, added.id, address) : now.plusVoter(added.id, address));
+                check(!added.hasAmpleRoomFor(now), "a member with room is not called too small", added);
+                added.enlarge();
             }
-            step();
-        }
-        return false;
+            raft.reconfigure(
+                now.isMember(old.id) ? now.replace(old.id, added.id, address) : now.plusVoter(added.id, address));
+            return false;
+        }, "a member that the limits fit becomes a voter");
     }
 
     private void fillDisks()
@@ -211,26 +247,30 @@ public final class Sizes extends SteppedCluster<SizedMember>
         if (null != agreed && !agreed.equals(now))
         {
             say("the limits are " + now.stateLimit() + " and " + now.keys().limit() + " for " + now);
-            final Replica replica = leader.replica;
-            final boolean isBelowUse = now.stateLimit() < Math.min(agreed.stateLimit(), replica.stateSize()) ||
-                now.keys().limit() < Math.min(agreed.keys().limit(), replica.keys().usedBytes());
-            check(!isBelowUse || !members.stream().allMatch(member -> member.hasAmpleRoomFor(replica)),
-                "no limit falls below a use that fits", leader);
+            check(isResized || !hasSettled ||
+                SharedLimit.ALL.stream().allMatch(limit -> limit.of(now) == limit.of(agreed)),
+                "a limit changes only with the members' sizes", leader);
+            final List<SizedMember> setters =
+                members.stream().filter(member -> member.capacities().state() == now.stateLimit()).toList();
+            check(now.stateLimit() >= agreed.stateLimit() || setters.isEmpty() ||
+                setters.stream().anyMatch(member -> now.isVoter(member.id)), "a learner lowers no limit", setters);
             members.stream().filter(member -> now.isVoter(member.id) && !agreed.isVoter(member.id)).forEach(
                 member -> check(member.holds(now), "a member becomes a voter only if the limits fit it", member));
-            if (agreed.keys().areSet() && now.keys().limit() > agreed.keys().limit())
-            {
-                members.stream().filter(member -> now.isVoter(member.id)).forEach(member ->
-                    check(member.hasDiskFor(now.keys().limit()), "a rising limit for keys fits each disk", member));
-            }
         }
         agreed = now;
+        if (null != leader && now.keys().areSet())
+        {
+            peakStateLimit = Math.max(peakStateLimit, now.stateLimit());
+            peakKeysLimit = Math.max(peakKeysLimit, now.keys().limit());
+            peakUse = Math.max(peakUse, leader.replica.stateSize() + leader.replica.keys().usedBytes());
+            members.forEach(member -> member.onPeaks(peakStateLimit, peakKeysLimit, peakUse));
+        }
     }
 
     @Override
     protected String settings()
     {
         return founders + " founders, " + commandsPerStep + " commands in a step, snapshots of " + writtenPercent +
-            " %" + (areDisksShared ? ", shared disks" : "") + (isKeyMemoryAmple ? ", ample memory for keys" : "");
+            " %" + (areDisksShared ? ", shared disks" : "");
     }
 }
