@@ -139,14 +139,13 @@ final class RequestKeys
             "a member uses the terms for keys that the log has", node.id(), index);
         if (index > checkedIndex)
         {
-            for (final int id : now.members())
+            for (final int id : now.voters())
             {
-                // An operator may add a member that does not exist. A limit may fall for one member while a smaller
-                // one is absent, or has no room for the use.
-                Rule.check(id >= most.length || !agreed.isMember(id) && Configuration.NONE != agreed ||
+                // An operator may add a member that does not exist. A learner has no say in the terms.
+                Rule.check(id >= most.length || !agreed.isVoter(id) && Configuration.NONE != agreed ||
                     now.keys().limit() <= Math.max(agreed.keys().limit(), most[id].limit()) &&
                     isWithin(now.keys().retentionNs(), agreed.keys().retentionNs(), most[id].retentionNs()),
-                    "new terms for keys ask no member for more than it has offered", id, index);
+                    "new terms for keys ask no voter for more than it has offered", id, index);
             }
             checkedIndex = index;
             agreed = now;
