@@ -44,7 +44,7 @@ public final class Rehearsal implements AutoCloseable
     public static final String THREAD_NAME = "ukehi-warm-up";
 
     /** The JVM's second compiler takes a method after 5,000 calls, and after more while its queue is long. */
-    private static final int ROUNDS = 20_000;
+    private static final int ROUNDS = 15_000;
     /** That compiler needs some seconds, and drops the methods from its queue that no longer run. */
     private static final long STEP_NS = TimeUnit.MICROSECONDS.toNanos(400);
     /** The compilers are busy with the start for so long, and a program that ends sooner needs no rehearsal. */
