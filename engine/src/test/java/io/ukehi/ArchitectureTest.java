@@ -149,7 +149,7 @@ class ArchitectureTest
         "internal.http,         'metrics codecs.client internal.tcp internal.timing internal.thread', " +
             "'agrona httpserver'",
         "metrics,               '', ''",
-        "node,                  'fencing log metrics raft statemachine client internal codecs', 'agrona aeron'",
+        "node,                  'fencing log metrics push raft statemachine client internal codecs', 'agrona aeron'",
         "internal.table,        'statemachine', 'agrona'",
         "table,                 'statemachine internal.table', 'agrona'",
         "kv,                    'statemachine client once push raft codecs.client internal.table " +

@@ -38,7 +38,7 @@ final class WarmUp implements Rehearsal.Scene
     /** Null with an external media driver. */
     private final ClientStreams streams;
     private final BooleanSupplier isAlone;
-    private final Rehearsal rehearsal = new Rehearsal(this);
+    private final Rehearsal rehearsal = new Rehearsal(this, System::nanoTime);
     private final AtomicBoolean isCounted = new AtomicBoolean();
     /** Null until the first step. */
     private PrivateCluster cluster;

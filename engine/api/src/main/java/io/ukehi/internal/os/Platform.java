@@ -24,6 +24,10 @@ public final class Platform
     /** Windows does not let Java open a directory. */
     public static final boolean CAN_FSYNC_DIRECTORIES = !IS_WINDOWS;
 
+    /** False if the JVM runs with {@code -XX:TieredStopAtLevel=1}. */
+    public static final boolean HAS_SECOND_COMPILER =
+        !System.getProperty("java.vm.info", "").contains("emulated-client");
+
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
     private static final Path NAMESPACE = Path.of("/var/run/secrets/kubernetes.io/serviceaccount/namespace");
     private static final Set<String> COPY_ON_WRITE = Set.of("btrfs", "zfs", "bcachefs");

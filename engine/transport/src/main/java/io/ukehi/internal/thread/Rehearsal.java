@@ -1,10 +1,12 @@
 package io.ukehi.internal.thread;
 
+import io.ukehi.internal.os.Platform;
 import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.agrona.concurrent.NanoClock;
 
 /**
  * Runs the code that a failover will need on a thread of its own, so that the JVM has compiled it by then. A process
@@ -58,13 +60,15 @@ public final class Rehearsal implements AutoCloseable
     private static final Set<Class<?>> TAKEN = ConcurrentHashMap.newKeySet();
 
     private final Scene scene;
+    private final NanoClock clock;
     private final Thread thread = new NodeThread(this::run, THREAD_NAME);
     private volatile boolean isClosed;
     private int roundCount;
 
-    public Rehearsal(final Scene scene)
+    public Rehearsal(final Scene scene, final NanoClock clock)
     {
         this.scene = scene;
+        this.clock = clock;
     }
 
     /**
@@ -75,7 +79,7 @@ public final class Rehearsal implements AutoCloseable
     {
         try
         {
-            if (!System.getProperty("java.vm.info", "").contains("emulated-client") && TAKEN.add(scene.getClass()))
+            if (Platform.HAS_SECOND_COMPILER && TAKEN.add(scene.getClass()))
             {
                 thread.start();
             }
@@ -99,16 +103,16 @@ public final class Rehearsal implements AutoCloseable
 
     void perform(final int rounds)
     {
-        final long endNs = System.nanoTime() + MAX_DURATION_NS;
+        final long endNs = clock.nanoTime() + MAX_DURATION_NS;
         try (scene)
         {
             Need need = Need.NOW;
-            while (!isClosed && Need.NEVER != need && roundCount < rounds && System.nanoTime() - endNs < 0)
+            while (!isClosed && Need.NEVER != need && roundCount < rounds && clock.nanoTime() - endNs < 0)
             {
                 need = scene.need();
                 if (Need.NOW == need)
                 {
-                    playUntil(System.nanoTime() + ASK_INTERVAL_NS);
+                    playUntil(clock.nanoTime() + ASK_INTERVAL_NS);
                 }
                 pause(Need.LATER == need ? ASK_INTERVAL_NS : 0);
             }
@@ -126,7 +130,7 @@ public final class Rehearsal implements AutoCloseable
 
     private void playUntil(final long endNs) throws IOException
     {
-        for (long beganNs = System.nanoTime(); beganNs - endNs < 0 && !isClosed; beganNs = System.nanoTime())
+        for (long beganNs = clock.nanoTime(); beganNs - endNs < 0 && !isClosed; beganNs = clock.nanoTime())
         {
             long nowNs = beganNs;
             long givenNs = 0;
@@ -135,9 +139,9 @@ public final class Rehearsal implements AutoCloseable
             {
                 roundCount += scene.play() ? 1 : 0;
                 dueNs += STEP_NS;
-                final long playedNs = System.nanoTime();
+                final long playedNs = clock.nanoTime();
                 Thread.yield();
-                nowNs = System.nanoTime();
+                nowNs = clock.nanoTime();
                 givenNs += nowNs - playedNs;
             }
             pause(Math.min(ASK_INTERVAL_NS, Math.max(Math.max(givenNs, nowNs - beganNs - givenNs), dueNs - nowNs)));
@@ -146,8 +150,8 @@ public final class Rehearsal implements AutoCloseable
 
     private void pause(final long pauseNs)
     {
-        final long endNs = System.nanoTime() + pauseNs;
-        for (long leftNs = pauseNs; leftNs > 0 && !isClosed; leftNs = endNs - System.nanoTime())
+        final long endNs = clock.nanoTime() + pauseNs;
+        for (long leftNs = pauseNs; leftNs > 0 && !isClosed; leftNs = endNs - clock.nanoTime())
         {
             LockSupport.parkNanos(leftNs);
         }

@@ -63,7 +63,7 @@ class RehearsalTest implements Rehearsal.Scene
     void shouldPlayOnlyWhileTheSceneIsNeeded()
     {
         needs.addAll(List.of(Rehearsal.Need.LATER, Rehearsal.Need.NOW, Rehearsal.Need.NEVER));
-        new Rehearsal(this).perform(Integer.MAX_VALUE);
+        new Rehearsal(this, System::nanoTime).perform(Integer.MAX_VALUE);
         assertEquals(List.of("LATER", "NOW", "play", "NEVER", "close"), calls);
     }
 
@@ -71,7 +71,7 @@ class RehearsalTest implements Rehearsal.Scene
     void shouldEndAfterItsRounds()
     {
         needs.add(Rehearsal.Need.NOW);
-        new Rehearsal(this).perform(300);
+        new Rehearsal(this, System::nanoTime).perform(300);
         assertTrue(stepCount >= 600 && stepCount < 1200, "steps: " + stepCount);
         assertEquals(List.of("done", "close"), calls.subList(calls.size() - 2, calls.size()));
     }
@@ -81,7 +81,7 @@ class RehearsalTest implements Rehearsal.Scene
     {
         needs.add(Rehearsal.Need.NOW);
         isBroken = true;
-        new Rehearsal(this).perform(1);
+        new Rehearsal(this, System::nanoTime).perform(1);
         assertEquals(List.of("NOW", "play", "close"), calls);
     }
 }

@@ -31,7 +31,7 @@ final class IpcClientPort implements ClientPort
     private final boolean hasCertificate;
     private final IdleStrategy idleStrategy;
     private final IpcIdle ipcIdle;
-    private final Rehearsal rehearsal = new Rehearsal(new LoopbackStream());
+    private final Rehearsal rehearsal = new Rehearsal(new LoopbackStream(), System::nanoTime);
     /** Whether any driver that runs is better than one of the client's own. */
     private boolean prefersBorrowing;
     /** The directory of the borrowed driver; null if there is none. */
