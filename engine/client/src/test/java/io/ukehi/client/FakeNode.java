@@ -116,6 +116,7 @@ public final class FakeNode implements AutoCloseable
     public long term = 1;
     /** Of its cluster. */
     public long identity;
+    public long timerCause;
     public long parent;
     /** Members that it has heard from another cluster. */
     public int foreignMembers;
@@ -452,7 +453,8 @@ public final class FakeNode implements AutoCloseable
     {
         final MembersEncoder members = new MembersEncoder();
         members.wrapAndApplyHeader(buffer, 0, headerEncoder)
-            .groupId(groupId).clusterId(clusterId).clientId(clientId).index(index).endpoints(endpoints);
+            .groupId(groupId).clusterId(clusterId).clientId(clientId).index(index)
+            .stateCause(0).timerCause(timerCause).keyCause(0).endpoints(endpoints);
         send(members.limit());
     }
 

@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.internal.os.FreePorts;
+import io.ukehi.internal.settings.LimitCause;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Tag;
@@ -414,6 +416,22 @@ class UkehiClientFailoverTest extends FakeClusterTest
         cluster.node(2).answeredId = 9;
         cluster.node(2).answerConnect();
         cluster.await(client, ends, "the search", () -> UkehiClient.State.CONNECTED != client.state());
+    }
+
+    @Test
+    void shouldLearnTheCausesOfLimitsThatComeBeforeItsOwnMembersIdentity()
+    {
+        final AtomicLong identity = new AtomicLong();
+        final ClientContext context = cluster.context().endpoints(cluster.endpoint(2));
+        context.memberIdentity = identity::get;
+        final UkehiClient client = cluster.connect(context);
+        final FakeNode leader = cluster.node(2);
+        identity.set(4711);
+        leader.timerCause = LimitCause.TIMER_SETTING.at(2);
+        leader.tellMembers(1, cluster.endpoint(2));
+        leader.identity = identity.get();
+        leader.redirect();
+        cluster.await(client, ends, "the cause", () -> leader.timerCause == client.core.limitCauses().timers());
     }
 
     @Test
