@@ -167,6 +167,14 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} has {{ $value | humanizePercentage }} left"
           runbook: monitoring.md#alerts
+      - alert: UkehiDiskFull
+        # A member with a large state refuses entries long before UkehiDiskNearlyFull, to keep room for its snapshot.
+        expr: ukehi_disk_full == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} refuses entries, because its disk is full"
+          runbook: monitoring.md#alerts
       - alert: UkehiSharedMemoryNearlyFull
         expr: ukehi_shared_memory_free_bytes / ukehi_shared_memory_size_bytes < 0.1
         for: 1m

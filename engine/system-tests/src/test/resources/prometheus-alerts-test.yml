@@ -13,6 +13,16 @@ tests:
         eval_time: 6m
         exp_samples:
           - {labels: '{alertname="UkehiNoLeader", identity="a1", group="1"}', value: 1}
+  - name: one disk is full, and another was full for a moment
+    interval: 15s
+    input_series:
+      - {series: 'ukehi_disk_full{job="pods", instance="a"}', values: 1x40}
+      - {series: 'ukehi_disk_full{job="pods", instance="b"}', values: 0x22 1x17}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="UkehiDiskFull", instance="a"}', value: 1}
   - name: one of two clusters in a job has no leader
     interval: 15s
     input_series:

@@ -492,7 +492,8 @@ record ServedNode(
         final SegmentedLog log = storage.log;
         if (null != log)
         {
-            metrics.gauge("ukehi_disk_full", "1 if there is no room for the next log file", log.isFull() ? 1 : 0);
+            metrics.gauge("ukehi_disk_full", "1 if there is no room for the next log file or the leader's snapshot",
+                log.isFull() || null != agent && agent.isDiskFull ? 1 : 0);
             metrics.histogram("ukehi_force_duration_seconds",
                 "Time that the disk took to fsync a batch of entries", log.fsyncTimes());
             metrics.gauge("ukehi_force_pause_seconds",
