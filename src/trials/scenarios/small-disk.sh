@@ -40,7 +40,9 @@ if ! wait $adding && grep -q 'stays a learner, because it has room for' add.txt;
 else
     bad "the small node is not refused for its size: $(tail -n 1 add.txt)"
 fi
-if ! ukehi status -e "$(clients 1 2)" > status.txt 2>&1 && grep -q '2  is too small' status.txt; then
+# The learner knows the limits only once it has the leader's snapshot.
+shows_small() { ! ukehi status -e "$(clients 1 2)" > status.txt 2>&1 && grep -q '2  is too small' status.txt; }
+if await 30 shows_small; then
     good "the status shows the small member"
 else
     bad "the status hides the small member: $(cat status.txt)"

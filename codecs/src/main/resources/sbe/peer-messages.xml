@@ -47,7 +47,7 @@
         <enum name="SnapshotStatusKind" encodingType="uint8" description="State of a snapshot at the follower">
             <validValue name="RECEIVING" description="The follower wants the chunks, starting with the number in the field chunk">0</validValue>
             <validValue name="LOST" description="The chunk in the field chunk is missing, but later ones have arrived; the leader must send again from there">1</validValue>
-            <validValue name="BUSY" description="The follower cannot accept chunks now; the leader waits for RECEIVING. The field chunk is 1 if the follower would prefer a shorter snapshot, otherwise 0">2</validValue>
+            <validValue name="BUSY" description="The follower cannot accept chunks now; the leader waits for RECEIVING">2</validValue>
             <validValue name="INSTALLED" description="The follower has everything that the snapshot contains">3</validValue>
         </enum>
     </types>

@@ -147,7 +147,10 @@ final class NodeBudget
         final long leastKeysLimit = 0 != context.keysLimit() ? context.keysLimit() : Math.max(1, heap / 16 / MIB) * MIB;
         final long spare = machine.memory - lengthWithoutClients(leastKeysLimit);
         final boolean isKeysLimitSet = 0 != context.keysLimit();
-        final long keys = isKeysLimitSet ? leastKeysLimit : keysLimitIn(spare, leastKeysLimit);
+        // No capacity may depend on the number of members, or a cluster would refuse a host like its own.
+        final long usualMembersLength = isExternal ? 0 : SharedMemory.USUAL_PEERS * lengthPerPeer;
+        final long keys = isKeysLimitSet ? leastKeysLimit :
+            keysLimitIn(spare + membersLength - usualMembersLength, leastKeysLimit, usualMembersLength);
         final long forStreams = Math.min(spare / 2, machine.memory - lengthWithoutClients(keys));
         streamsLength = isExternal ? 0 : streamsLength(lengthPerPeer, forStreams);
         final long byStreams = isExternal ? Long.MAX_VALUE : ClientStreams.placesIn(streamsLength) / context.groups();
@@ -175,11 +178,11 @@ final class NodeBudget
      * That is a power of two, so that similar machines have the same one. They leave the clients' streams a quarter of
      * the memory that nothing else needs.
      */
-    private long keysLimitIn(final long spare, final long least)
+    private long keysLimitIn(final long spare, final long least, final long forMembers)
     {
         // A state machine that names no capacity may still fill the direct memory, by default as much as the heap.
         final long free = spare - (Long.MAX_VALUE == context.stateMachine().stateCapacity() ? machine.heap : 0);
-        final long assigned = Math.max(0, context.sharedMemoryLimit() - driverLength - membersLength);
+        final long assigned = Math.max(0, context.sharedMemoryLimit() - driverLength - forMembers);
         final long further = Keys.limitFor(Math.max(0, free - Math.max(free / 4, assigned))) / context.groups();
         final long share = Math.min(MAX_DEFAULT_KEYS_LIMIT, Keys.limitFor(machine.memory / 4)) / context.groups();
         return Long.MAX_VALUE == machine.memory ?

@@ -34,8 +34,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Commands come from clients. Every replica answers an invalid one, or one with a key or value that is too long, in the
  * same way, and changes nothing. The size of the store is limited: a command that would make it larger is refused with
  * {@link KvStatus#FULL}, while reads and deletes continue. The limit applies to {@link #usedBytes()}, which depends on
- * the content alone, so that all replicas refuse the same command. The members agree on one limit, which is that of the
- * smallest member. The real memory ({@link #memoryBytes()}) is usually a little more, and at most twice
+ * the content alone, so that all replicas refuse the same command. The members agree on one limit, which follows the
+ * voters' capacities. The real memory ({@link #memoryBytes()}) is usually a little more, and at most twice
  * the limit plus 10 MiB. That includes the old values that a snapshot still needs: commands wait if there is no room
  * for more of them. A hash index of the used keys takes up to an eighth of the limit in native memory.
  * <p>

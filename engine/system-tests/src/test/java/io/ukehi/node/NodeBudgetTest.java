@@ -8,6 +8,8 @@ import io.ukehi.internal.replica.Room;
 import io.ukehi.kv.KvStateMachine;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -126,6 +128,22 @@ class NodeBudgetTest
     {
         context.sharedMemoryLimit(6_800 * MIB);
         assertEquals(List.of(), budget(512, 8_192, 8_192).warnings());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false, 0", "1, true, 0", "5, false, 0", "1, false, 400", "5, false, 400"})
+    void shouldGiveEqualHostsEqualCapacities(final int count, final boolean isJoining, final long sharedMib)
+    {
+        final NodeContext other = new NodeContext().memberId(1).dataDirectory(Path.of("unused")).joining(isJoining)
+            .stateMachine(new KvStateMachine(64 * MIB)).members(IntStream.rangeClosed(1, count)
+            .mapToObj(id -> id + "=localhost:900" + id + ":910" + id).collect(Collectors.joining(","))).conclude();
+        other.sharedMemoryLimit(sharedMib * MIB);
+        context.sharedMemoryLimit(sharedMib * MIB);
+        for (long memoryMib = 1_024; memoryMib < 3_072; memoryMib += 64)
+        {
+            final NodeBudget.Machine host = new NodeBudget.Machine(512 * MIB, memoryMib * MIB, 512 * MIB, 4_096 * MIB);
+            assertEquals(new NodeBudget(context, host).room, new NodeBudget(other, host).room, memoryMib + " MiB");
+        }
     }
 
     @Test

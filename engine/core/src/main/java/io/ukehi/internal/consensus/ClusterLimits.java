@@ -4,6 +4,7 @@ import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.KeyTerms;
 import io.ukehi.internal.settings.LimitCause;
 import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Decides the limits and the state machine version that all members must share. The leader writes them into the
@@ -12,6 +13,7 @@ import java.util.Arrays;
  * <b>Each {@link SharedLimit}</b>, and the keys' retention, follows what the voters report. It rises when all of them
  * have more, and falls when none has that much. It then becomes the least that a voter has. So neither a learner nor
  * one small voter makes the others refuse writes. A member that is too small does not become a voter.
+ * A voter that is down keeps a limit from rising, but not from falling if all that run are too small for it.
  * <p>
  * <b>The state machine version</b> is the highest one that all members know, unless an operator holds it
  * ({@link RulesControl}). It never falls, because the state may depend on it.
@@ -21,6 +23,9 @@ import java.util.Arrays;
  */
 final class ClusterLimits
 {
+    /** A limit that has fallen seldom rises again, so an election or a short absence must not lower it. */
+    private static final long ABSENCE_NS = TimeUnit.SECONDS.toNanos(10);
+
     private final RaftConfig config;
     private final Membership membership;
     private final Peers peers;
@@ -28,12 +33,19 @@ final class ClusterLimits
     /** Index of the configuration for which the maximum command length was computed. */
     private long lengthIndex;
     private int agreedCommandLength;
+    private long leadsSinceNs;
 
     ClusterLimits(final RaftConfig config, final Membership membership, final Peers peers)
     {
         this.config = config;
         this.membership = membership;
         this.peers = peers;
+    }
+
+    /** This node has become the leader. It may have been cut off, so the others' silence counts only from now. */
+    void onLeading(final long nowNs)
+    {
+        leadsSinceNs = nowNs;
     }
 
     /** A member has reported a different maximum command length. */
@@ -62,18 +74,17 @@ final class ClusterLimits
         return agreedCommandLength;
     }
 
-    /** The configuration with the limits that follow from the voters' capacities, once all of these are known. */
+    /** The configuration with the limits that follow from the voters' capacities. */
     Configuration withLimits(final Configuration current, final long nowNs)
     {
-        return 0 != unheardVoter(current) ? current :
-            current.withStateLimit(next(current, SharedLimit.STATE)).withKeys(keys(current, nowNs))
-            .withHeapLimits((int)next(current, SharedLimit.TIMERS), next(current, SharedLimit.REPLIES));
+        return current.withStateLimit(next(current, SharedLimit.STATE, nowNs)).withKeys(keys(current, nowNs))
+            .withHeapLimits((int)next(current, SharedLimit.TIMERS, nowNs), next(current, SharedLimit.REPLIES, nowNs));
     }
 
     /** The first configuration of a cluster, with the limit of the state that fits the members heard so far. */
     Configuration withFirstLimit(final Configuration founders)
     {
-        return founders.withStateLimit(next(founders, SharedLimit.STATE));
+        return founders.withStateLimit(byHeardVoters(founders, SharedLimit.STATE, false));
     }
 
     boolean isHeard(final int id)
@@ -94,7 +105,40 @@ final class ClusterLimits
         return 0;
     }
 
-    private long next(final Configuration current, final SharedLimit limit)
+    private long next(final Configuration current, final SharedLimit limit, final long nowNs)
+    {
+        final boolean mustFall = limit.isSetIn(current) && exceedsAllThatRun(current, limit, nowNs);
+        return mustFall || 0 == unheardVoter(current) ? byHeardVoters(current, limit, mustFall) : limit.of(current);
+    }
+
+    private boolean exceedsAllThatRun(final Configuration current, final SharedLimit limit, final long nowNs)
+    {
+        boolean isAnyRunning = false;
+        for (final int id : current.voters())
+        {
+            if (!isDown(id, nowNs))
+            {
+                if (!isHeard(id) || SharedLimit.isEnough(capacityOf(id, limit), limit.of(current)))
+                {
+                    return false;
+                }
+                isAnyRunning = true;
+            }
+        }
+        return isAnyRunning;
+    }
+
+    private boolean isDown(final int id, final long nowNs)
+    {
+        if (id == config.nodeId || nowNs - leadsSinceNs <= ABSENCE_NS)
+        {
+            return false;
+        }
+        final Peer peer = peers.of(id);
+        return !peer.isHeard || !peers.isPresent(peer, nowNs) && nowNs - peer.heardNs > ABSENCE_NS;
+    }
+
+    private long byHeardVoters(final Configuration current, final SharedLimit limit, final boolean mustFall)
     {
         long least = Long.MAX_VALUE;
         long most = 0;
@@ -106,7 +150,7 @@ final class ClusterLimits
                 most = Math.max(most, capacityOf(id, limit));
             }
         }
-        return follow(limit.of(current), least, most);
+        return follow(limit.of(current), least, mustFall ? least : most);
     }
 
     private static long follow(final long inForce, final long least, final long most)
@@ -166,10 +210,14 @@ final class ClusterLimits
     private KeyTerms keys(final Configuration current, final long nowNs)
     {
         final KeyTerms inForce = current.keys();
+        if (!inForce.areSet() && 0 != unheardVoter(current))
+        {
+            return inForce;
+        }
         final boolean mustWait = !inForce.areSet() && Arrays.stream(current.members())
             .anyMatch(id -> id != config.nodeId && !peers.isAsIntroduced(peers.of(id), nowNs));
-        final long limit = next(current, SharedLimit.KEYS);
-        final long retentionNs = retentionNs(current);
+        final long limit = next(current, SharedLimit.KEYS, nowNs);
+        final long retentionNs = 0 == unheardVoter(current) ? retentionNs(current) : inForce.retentionNs();
         final boolean isSame = limit == inForce.limit() && retentionNs == inForce.retentionNs();
         final KeyTerms next = isSame ? inForce : new KeyTerms(limit, retentionNs);
         return mustWait || !next.areSet() ? inForce : next;

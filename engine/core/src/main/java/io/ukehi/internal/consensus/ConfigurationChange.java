@@ -37,6 +37,7 @@ final class ConfigurationChange
     {
         begunIndex = 0;
         isNews = true;
+        state.clusterLimits.onLeading(state.nowNs());
     }
 
     /** Appends the first entry of a cluster, which gives it its identity. */

@@ -29,11 +29,6 @@ final class SnapshotStall
         callNs = nowNs;
     }
 
-    boolean isStalled()
-    {
-        return stillNs >= LIMIT_NS;
-    }
-
     /** @param isInVain whether the task has written nothing in a call, although the writer had room. */
     void onCall(final boolean isInVain, final boolean areCommandsWaiting, final long nowNs)
     {

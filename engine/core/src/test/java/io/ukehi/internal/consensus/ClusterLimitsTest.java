@@ -8,6 +8,7 @@ import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.InMemoryCluster;
 import io.ukehi.internal.raft.Introduction;
 import io.ukehi.internal.raft.KeyTerms;
+import io.ukehi.raft.Role;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -96,6 +97,37 @@ class ClusterLimitsTest
         introduce(3, 1, 499);
         assertEquals(300, agree());
         assertNull(solo.raft.limits().lackOf(2));
+    }
+
+    /** Member 2 goes on introducing itself and answering. */
+    private long agreeAfter(final int seconds, final long capacityOfTwo)
+    {
+        for (long leftNs = TimeUnit.SECONDS.toNanos(seconds); leftNs > 0; leftNs -= solo.config.heartbeatIntervalNs)
+        {
+            solo.pass(solo.config.heartbeatIntervalNs);
+            solo.accept(2, 0, solo.raft.leadership.replicators.heartbeatRound, 1, solo.log.lastIndex());
+            introduce(2, 1, capacityOfTwo);
+            agree();
+            assertEquals(Role.LEADER, solo.raft.role());
+        }
+        return agree();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 400, 300", "true, 400, 300", "false, 480, 500", "true, 480, 500"})
+    void shouldLowerALimitWithoutAVoterThatIsDownOnlyIfAllOthersAreTooSmall(
+        final boolean wasHeard, final long ownCapacity, final long expected)
+    {
+        solo.config.configuration = withLimit(Configuration.ofVoters(1, 2, 3), 500);
+        lead(ownCapacity);
+        introduce(2, 1, 300);
+        if (wasHeard)
+        {
+            introduce(3, 1, 500);
+        }
+        solo.listen(TimeUnit.MINUTES.toNanos(1)).lead();
+        assertEquals(500, agreeAfter(8, 300), "member 3 may be back soon");
+        assertEquals(expected, agreeAfter(4, 300));
     }
 
     @Test

@@ -301,8 +301,42 @@ class DiskSpaceTest
 
         member.leaveFree(STATE / 2);
         assertFalse(member.beginToReceive(leader));
-        member.leaveFree(2 * STATE);
+        final long missing = member.replica.room().missingLength();
+        assertTrue(missing > STATE / 2 && missing < STATE, "it lacks " + missing);
+        member.leaveFree(STATE / 2 + missing);
+        assertEquals(0, member.replica.room().missingLength());
         member.receive(leader);
+    }
+
+    @Test
+    void shouldTakeItsOwnSnapshotToMakeRoomForTheLeaders()
+    {
+        final Member member = new Member(SnapshotPolicy.BY_HAND.withEntries(1_000_000), CheckPolicy.OFF);
+        member.stateLength.set(400);
+        final long before = member.takeSnapshot();
+        member.leaveFree(0);
+        assertTrue(member.beginToReceive(withSnapshot(200)));
+        member.leaveFree(0);
+        member.leaveFree(3 * STATE / 4);
+
+        member.put(100).run(10 * LOOKS);
+        assertFalse(member.log.isFull());
+        assertTrue(member.replica.snapshotIndex() > before);
+    }
+
+    @Test
+    void shouldLeaveTheReserveOfOtherGroupsFree()
+    {
+        final Member member = new Member(SnapshotPolicy.BY_HAND.withEntries(1_000_000), CheckPolicy.OFF).put(10);
+        member.takeSnapshot();
+        member.replica.snapshots.reserve.ofAllGroups.addAndGet(10 * STATE);
+        member.leaveFree(5 * STATE);
+        for (int i = 0; i < 2000 && !member.log.isFull(); i++)
+        {
+            member.replica.propose(new UnsafeBuffer(new byte[200]), 0, 200);
+            member.run(10);
+        }
+        assertTrue(member.replica.room().missingLength() > 5 * STATE);
     }
 
     @Test

@@ -17,6 +17,7 @@ final class SizeMutants
             of("a learner lowers a limit", 135, "consensus/ClusterLimits", "return follow(limit.of(current), least,",
                 "for (final int id : current.members()) least = isHeard(id) ? Math.min(least, capacityOf(id, limit)) " +
                 ": least; return follow(Math.min(least, limit.of(current)), least,"),
+            of("a dead voter holds a limit", 135, "consensus/ClusterLimits", "return isAnyRunning;", "return false;"),
             of("a small member becomes a voter", 135, "consensus/Reconfiguration",
                 "null != state.clusterLimits.exceededAt(id)", "false"),
             of("the state's limit ignores the disk", 135, "replica/Room",

@@ -15,7 +15,8 @@ public final class SharedMemory
 {
     private static final long MEBIBYTE = 1 << 20;
 
-    private static final int PEERS_WHEN_JOINING = 2;
+    /** A node plans for a cluster of three where the number of members is unknown, or must not matter. */
+    public static final int USUAL_PEERS = 2;
 
     /** For 128 clients, and for the streams of a member that restarts. */
     public static final long CLIENTS_LENGTH = 96 * MEBIBYTE;
@@ -58,7 +59,7 @@ public final class SharedMemory
      */
     public static long membersLength(final DriverSettings settings, final long lengthPerPeer)
     {
-        return (settings.isJoining() ? PEERS_WHEN_JOINING : settings.peerCount()) * lengthPerPeer;
+        return (settings.isJoining() ? USUAL_PEERS : settings.peerCount()) * lengthPerPeer;
     }
 
     /** The shared memory that a node's own driver should have. */

@@ -41,7 +41,7 @@ final class SizedMember extends SteppedMember
     private long stateMemory;
     private long keyMemory;
     private boolean isKeysLimitSet;
-    /** Whether the volume has shrunk under the member's files. */
+    /** Whether the volume has shrunk so far that the member's files leave no room for its reserve. */
     private boolean hasShrunk;
     /** Whether the cluster's data may have outgrown this member's disk, under limits that did not fit it. */
     private boolean wasOvertaxed;
@@ -72,7 +72,11 @@ final class SizedMember extends SteppedMember
 
     private void resizeDisk(final long length)
     {
-        hasShrunk |= null != replica && length < diskLength;
+        if (length < diskLength && length - takenLength - disk.allocated() < world.peakUse * 9 / 8 + 5 * SEGMENT)
+        {
+            hasShrunk = true;
+            world.onBeyondLimits();
+        }
         diskLength = length;
         disk.totalLength(length);
         disk.capacity(length - takenLength);
@@ -123,11 +127,24 @@ final class SizedMember extends SteppedMember
     /** Takes the highest limits that the cluster has ever had, and the most bytes that it has used under them. */
     void onPeaks(final long stateLimit, final long keysLimit, final long used)
     {
-        wasOvertaxed |= 4 * used + 12 * SEGMENT > diskLength &&
-            !(isEnough(capacities().state(), stateLimit) && isEnough(capacities().keys(), keysLimit));
+        wasOvertaxed |= 4 * used + 12 * SEGMENT > diskLength && !diskHolds(stateLimit, keysLimit);
     }
 
-    private static boolean isEnough(final long capacity, final long limit)
+    /** Too little memory is no excuse for a full disk. */
+    boolean diskHolds(final long stateLimit, final long keysLimit)
+    {
+        final Room room = plan(stateLimit, keysLimit, true).on(diskLength);
+        return isEnough(room.state(), stateLimit) && isEnough(room.keys(), keysLimit);
+    }
+
+    /** The member is within its limits again, and must recover unaided. */
+    void endExcuses()
+    {
+        hasShrunk = false;
+        wasOvertaxed = false;
+    }
+
+    static boolean isEnough(final long capacity, final long limit)
     {
         return capacity >= limit - limit / 16;
     }
@@ -154,7 +171,12 @@ final class SizedMember extends SteppedMember
 
     private RoomPlan plan()
     {
-        return new RoomPlan(new Room(stateMemory, 1, REPLY_MEMORY, keyMemory), true, isKeysLimitSet, 0,
+        return plan(stateMemory, keyMemory, isKeysLimitSet);
+    }
+
+    private static RoomPlan plan(final long state, final long keys, final boolean areKeysSet)
+    {
+        return new RoomPlan(new Room(state, 1, REPLY_MEMORY, keys), true, areKeysSet, 0,
             5 * SEGMENT / 16, SEGMENT, 1, new AtomicLong());
     }
 

@@ -20,7 +20,8 @@ import java.util.function.BooleanSupplier;
  *   <li>On a shared disk it loses nothing, and starts even if that is full. It recovers once space returns, or it gets
  *   the bytes that it asks for.</li>
  *   <li>Each limit lies between the least and the greatest capacity of the voters, and the leader names its cause. It
- *   changes only when a member is resized or replaced, and never with the free space.</li>
+ *   changes only when a member is resized or replaced, and never with the free space. A dead voter holds no limit
+ *   that is too high for all others.</li>
  *   <li>Each limit fits each member's memory and disk, or that member says that it is too small.</li>
  *   <li>A learner lowers no limit. It becomes a voter only if the limits fit it, and does become one if they do.</li>
  * </ul>
@@ -51,13 +52,17 @@ public final class Sizes extends SteppedCluster<SizedMember>
     Load load = Load.NONE;
     /** Whether members have been resized or replaced since the limits were last checked. */
     boolean isResized;
+    /** The most bytes of state and keys that a member's snapshots may have. */
+    long peakUse;
 
     private int lastId;
     private Configuration agreed;
     private boolean hasSettled;
     private long peakStateLimit;
     private long peakKeysLimit;
-    private long peakUse;
+    /** The end of the log when the data or the limits were last too much for a disk. */
+    private long beyondIndex;
+    private boolean wasBeyond;
 
     public Sizes(final long seed)
     {
@@ -184,6 +189,13 @@ public final class Sizes extends SteppedCluster<SizedMember>
             old.stopReplica();
             members.remove(old);
             members.stream().filter(member -> random.nextBoolean()).forEach(member -> member.end(false, 0));
+            if (0 == random.nextInt(3))
+            {
+                members.forEach(SizedMember::changeMemory);
+                awaitRecovery(() -> isLevel() && SharedLimit.ALL.stream().allMatch(limit -> members.stream().anyMatch(
+                    member -> SizedMember.isEnough(member.capacities().of(limit), limit.of(settledMembers())))),
+                    "each limit fits a voter that runs");
+            }
             if (random.nextBoolean())
             {
                 awaitRecovery(this::isLevel, "the others go on");
@@ -264,6 +276,32 @@ public final class Sizes extends SteppedCluster<SizedMember>
             peakKeysLimit = Math.max(peakKeysLimit, now.keys().limit());
             peakUse = Math.max(peakUse, leader.replica.stateSize() + leader.replica.keys().usedBytes());
             members.forEach(member -> member.onPeaks(peakStateLimit, peakKeysLimit, peakUse));
+            forgetOldPeaks(leader, now);
+        }
+    }
+
+    void onBeyondLimits()
+    {
+        wasBeyond = true;
+    }
+
+    /** Higher limits excuse nobody once all disks hold the present ones, and all snapshots were taken under these. */
+    private void forgetOldPeaks(final SizedMember leader, final Configuration now)
+    {
+        if (wasBeyond || leader.replica.stateSize() > now.stateLimit() ||
+            leader.replica.keys().usedBytes() > now.keys().limit() ||
+            !members.stream().allMatch(member -> member.diskHolds(now.stateLimit(), now.keys().limit())))
+        {
+            wasBeyond = false;
+            beyondIndex = Math.max(beyondIndex, leader.replica.log().lastIndex());
+        }
+        else if (members.stream().allMatch(member -> member.isReady() &&
+            member.replica.snapshotIndex() > Math.max(beyondIndex, leader.replica.raft().configurationIndex())))
+        {
+            peakStateLimit = now.stateLimit();
+            peakKeysLimit = now.keys().limit();
+            peakUse = Math.min(peakUse, peakStateLimit + peakKeysLimit);
+            members.forEach(SizedMember::endExcuses);
         }
     }
 
