@@ -36,7 +36,7 @@ class WarmUpTest
     /** Enough for a transfer, a leader that falls silent, and another transfer. */
     private static final int ROUNDS = 1_500;
 
-    /** Whatever reaches the user's state machine or error handler. */
+    /** The calls of the user's state machine and error handler. */
     private final List<Object> calls = new CopyOnWriteArrayList<>();
 
     /** A member whose peers are down. */

@@ -7,8 +7,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Keeps the log from taking the room of the next snapshot. Only a snapshot frees log, so a disk without room for one
  * would stay full for good. The log therefore counts as full where it would leave less than the <b>reserve</b>: that
- * snapshot, an eighth more, its note, and three segments. That also makes the snapshot due. The rule is the same
- * whoever has filled the disk, so the snapshot fits again when another program gives back what it has taken.
+ * snapshot, an eighth more, its note, and three segments. That also makes the snapshot due. The rule also holds
+ * if another program has filled the disk, so the snapshot fits again when that program frees its space.
  * <p>
  * Until a snapshot begins, log that only others need counts as free, because {@link Retention} can give it up.
  * Otherwise a leader that still sends its previous snapshot would refuse commands as soon as the new one is durable.
