@@ -54,7 +54,6 @@
             <item name="Commands" href="reference/commands.html"/>
             <item name="Metrics" href="reference/metrics.html"/>
             <item name="Limits" href="reference/limits.html"/>
-            <item name="Releases" href="reference/releases.html"/>
         </menu>
         <menu name="Internals">
             <item name="Contributing" href="internals/contributing.html"/>
