@@ -45,7 +45,6 @@
             <item name="Backup and restore" href="backup.html"/>
             <item name="Upgrade" href="upgrade.html"/>
             <item name="Recovery" href="recovery.html"/>
-            <item name="Troubleshooting" href="troubleshooting.html"/>
             <item name="Performance" href="performance.html"/>
         </menu>
         <menu name="Reference">

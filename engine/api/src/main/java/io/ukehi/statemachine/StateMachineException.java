@@ -23,7 +23,7 @@ public final class StateMachineException extends RuntimeException
     public StateMachineException(final String call, final long index, final long term, final Throwable cause)
     {
         this(call, index, term, cause,
-            "Correct the state machine, then start the member again: see the manual's page on troubleshooting");
+            "Correct the state machine, then start the member again: see the manual's page on recovery");
     }
 
     /** Creates an exception whose message ends with the given remedy, unless memory has run out. */

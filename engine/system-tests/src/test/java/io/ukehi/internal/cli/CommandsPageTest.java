@@ -153,8 +153,7 @@ class CommandsPageTest
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "deploy.md", "monitoring.md", "backup.md", "upgrade.md", "recovery.md", "troubleshooting.md"})
+    @ValueSource(strings = {"deploy.md", "monitoring.md", "backup.md", "upgrade.md", "recovery.md"})
     void shouldShowOperatorsOnlyWhatThePackageHas(final String name)
     {
         final String page = Manual.page(name);

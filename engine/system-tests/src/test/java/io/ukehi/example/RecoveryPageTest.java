@@ -13,9 +13,9 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The symptoms on the pages for troubleshooting and recovery are texts that the product prints. */
+/** The symptoms on the page for recovery are texts that the product prints. */
 @Tag("compute")
-class TroubleshootingPageTest
+class RecoveryPageTest
 {
     private static final Pattern SYMPTOM = Pattern.compile("(?m)^\\| ([^|]*`[^|]*) \\|");
     private static final Pattern CODE = Pattern.compile("`([^`]+)`");
@@ -37,7 +37,7 @@ class TroubleshootingPageTest
         final String texts = texts();
         final List<String> unknown = new ArrayList<>();
         int count = 0;
-        final Matcher symptom = SYMPTOM.matcher(Manual.page("troubleshooting.md") + Manual.page("recovery.md"));
+        final Matcher symptom = SYMPTOM.matcher(Manual.page("recovery.md"));
         while (symptom.find())
         {
             final Matcher code = CODE.matcher(symptom.group(1));
@@ -54,6 +54,6 @@ class TroubleshootingPageTest
             }
         }
         assertEquals(List.of(), unknown);
-        assertTrue(count > 50, "the pages have symptoms");
+        assertTrue(count > 50, "the page has symptoms");
     }
 }
