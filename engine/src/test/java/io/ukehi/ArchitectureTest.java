@@ -26,7 +26,6 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.aeron.Aeron;
-import io.ukehi.example.Manual;
 import io.ukehi.internal.client.link.Member;
 import io.ukehi.internal.events.ErrorPrinter;
 import io.ukehi.internal.events.EventLine;
@@ -254,13 +253,12 @@ class ArchitectureTest
     }
 
     @Test
-    void shouldDescribeEveryPackageInTheManual()
+    void shouldDescribeEveryPackage()
     {
-        final String page = Manual.page("internals/architecture.md");
-        final Stream<String> described = Manual.rows(Manual.section(page, "Packages")).stream().map(List::getFirst);
-        final Stream<String> present = ENGINE.stream().map(JavaClass::getPackageName)
-            .filter(name -> !name.contains(".codecs")).map(name -> name.substring(BASE.length() + 1));
-        assertEquals(present.distinct().sorted().toList(), described.sorted().toList());
+        final Stream<Path> packages = Repository.sources("main").stream().map(Path::getParent).distinct()
+            .filter(directory -> !directory.endsWith("java"));
+        assertEquals(List.of(),
+            packages.filter(directory -> !Files.exists(directory.resolve("package-info.java"))).toList());
     }
 
     @Test

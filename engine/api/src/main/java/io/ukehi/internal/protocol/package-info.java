@@ -1,2 +1,2 @@
-/** The limits and layouts that clients and members share beyond the SBE schemas. */
+/** The limits, layouts and types of entries that clients, members and logs share beyond the SBE schemas. */
 package io.ukehi.internal.protocol;

@@ -1,2 +1,4 @@
-/** Replaces a media driver's sockets with ones that let it sleep, and that recover lost datagrams quickly. */
+/**
+ * Replaces a media driver's sockets with ones that let it sleep, make no garbage, and recover lost datagrams quickly.
+ */
 package io.ukehi.internal.aeron.socket;

@@ -1,0 +1,2 @@
+/** Checks a history of calls for linearizability. */
+package io.ukehi.check;
