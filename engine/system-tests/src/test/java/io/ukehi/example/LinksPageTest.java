@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.Repository;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Links of the manual lead somewhere, and its index and its navigation name every page. */
@@ -60,6 +62,26 @@ class LinksPageTest
         final String[] parts = link.split("#", 2);
         final Path target = parts[0].isEmpty() ? page : page.resolveSibling(parts[0]);
         return Files.exists(target) && (parts.length < 2 || anchors(target).contains(parts[1]));
+    }
+
+    /** The HTML manual gets its pictures from the resources, which are symbolic links to those beside the pages. */
+    @Test
+    void shouldLinkEachPictureIntoTheResources() throws IOException
+    {
+        final Path resources = Manual.DIRECTORY.resolveSibling("resources");
+        assertEquals(pictures(Manual.DIRECTORY), pictures(resources));
+        for (final Path picture : pictures(resources))
+        {
+            assertTrue(Files.exists(resources.resolve(picture)), picture + " leads nowhere");
+        }
+    }
+
+    private static List<Path> pictures(final Path directory) throws IOException
+    {
+        try (Stream<Path> files = Files.walk(directory))
+        {
+            return files.filter(file -> file.toString().endsWith(".svg")).map(directory::relativize).sorted().toList();
+        }
     }
 
     @Test
