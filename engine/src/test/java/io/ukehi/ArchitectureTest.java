@@ -255,8 +255,7 @@ class ArchitectureTest
     @Test
     void shouldDescribeEveryPackage()
     {
-        final Stream<Path> packages = Repository.sources("main").stream().map(Path::getParent).distinct()
-            .filter(directory -> !directory.endsWith("java"));
+        final Stream<Path> packages = Repository.sources("main").stream().map(Path::getParent).distinct();
         assertEquals(List.of(),
             packages.filter(directory -> !Files.exists(directory.resolve("package-info.java"))).toList());
     }

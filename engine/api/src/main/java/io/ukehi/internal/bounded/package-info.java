@@ -1,5 +1,5 @@
 /**
- * Pools, rings and rates with a fixed limit, and short copies. They have no threads and no clock of their own. {@code
- * Memory} has the unchecked accesses to rows, request keys and runs.
+ * Pools, rings and rates with a fixed limit, and short copies. They have no threads and no clock of their own.
+ * {@code Memory} has the unchecked accesses to rows, request keys and runs.
  */
 package io.ukehi.internal.bounded;
