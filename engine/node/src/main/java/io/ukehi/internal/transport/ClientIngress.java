@@ -8,70 +8,40 @@ import io.aeron.logbuffer.ControlledFragmentHandler.Action;
 import io.aeron.logbuffer.Header;
 import io.ukehi.internal.aeron.stream.AsyncPublication;
 import io.ukehi.internal.aeron.stream.BrokenStreams;
+import io.ukehi.internal.aeron.stream.ImageLine;
 import io.ukehi.internal.connection.FragmentReceiver;
 import io.ukehi.internal.connection.MessageAssembler;
-import java.util.HashSet;
-import java.util.Set;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.LangUtil;
 import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;
 
 /**
- * A subscription for messages of clients, which each get a fair share. Belongs to the duty-cycle thread, except for one
- * callback of Aeron's conductor.
+ * A subscription for messages of clients, which each get a {@link ImageLine fair share}. Belongs to the duty-cycle
+ * thread, except for two callbacks of Aeron's conductor.
  */
 final class ClientIngress implements AutoCloseable
 {
-    /** A smaller share would not be worth the switch to another client. */
-    private static final int MIN_SHARE = 4;
-
     private final ManyToOneConcurrentLinkedQueue<Image> goneImages = new ManyToOneConcurrentLinkedQueue<>();
     private final ControlledFragmentHandler fragments = this::onFragment;
-    private final Set<Image> rejected = new HashSet<>();
     private final Aeron aeron;
+    private final ImageLine line;
     private final Subscription subscription;
     private FragmentReceiver receiver;
     private Throwable failure;
-    private int turn;
-    private Image image;
 
     ClientIngress(final Aeron aeron, final String channel, final int streamId)
     {
         this.aeron = aeron;
-        subscription = aeron.addSubscription(channel, streamId, null, goneImages::offer);
+        line = new ImageLine(aeron, this::pollImage);
+        subscription = aeron.addSubscription(channel, streamId, line::add, goneImages::offer);
     }
 
-    /**
-     * Reads from all clients in turn, from each at most a share, so that a busy client hardly delays the others. If the
-     * limit is reached, the next call continues with the same client.
-     *
-     * @param limit most fragments.
-     * @return fragments read.
-     */
+    /** As {@link ImageLine#poll}. */
     int poll(final FragmentReceiver to, final int limit)
     {
         receiver = to;
-        final int images = subscription.imageCount();
-        if (0 == images)
-        {
-            return 0;
-        }
-        final int share = Math.max(MIN_SHARE, limit / images);
-        final int first = turn % images;
-        int count = 0;
-        int served = 0;
-        for (; served < images && count < limit && null == failure; served++)
-        {
-            // Aeron's conductor adds and removes images meanwhile; a removed one has nothing to read.
-            final int position = (first + served) % images;
-            if (position < subscription.imageCount())
-            {
-                image = subscription.imageAtIndex(position);
-                count += pollImage(Math.min(share, limit - count));
-            }
-        }
-        turn = (first + served + (served == images ? 1 : 0)) % images;
+        final int count = line.poll(limit);
         rethrow();
         return count;
     }
@@ -80,15 +50,15 @@ final class ClientIngress implements AutoCloseable
      * Overlapping frames can turn any bytes into a header. Aeron throws if such a header points outside the term
      * buffer.
      */
-    private int pollImage(final int limit)
+    private int pollImage(final Image image, final int limit)
     {
         try
         {
-            return !rejected.isEmpty() && rejected.contains(image) ? 0 : image.controlledPoll(fragments, limit);
+            return image.controlledPoll(fragments, limit);
         }
         catch (final IndexOutOfBoundsException ex)
         {
-            rejected.add(image);
+            line.drop();
             CloseHelper.quietClose(() -> BrokenStreams.end(aeron, image, "invalid frames: " + ex.getMessage()));
             return 0;
         }
@@ -97,7 +67,7 @@ final class ClientIngress implements AutoCloseable
     /** The image of the fragment that is being handled. */
     Image image()
     {
-        return image;
+        return line.image();
     }
 
     boolean hasImage(final int sessionId)
@@ -113,12 +83,17 @@ final class ClientIngress implements AutoCloseable
         {
             final int flags = header.flags() & MessageAssembler.WHOLE;
             final int messageLength = MessageAssembler.FIRST == flags ? AsyncPublication.messageLengthOf(header) : 0;
-            return receiver.onFragment(image.sessionId(), flags, messageLength, buffer, offset, length) ?
-                Action.CONTINUE : Action.ABORT;
+            if (receiver.onFragment(image().sessionId(), flags, messageLength, buffer, offset, length))
+            {
+                return Action.CONTINUE;
+            }
+            line.keep();
+            return Action.ABORT;
         }
         catch (final Throwable thrown)
         {
             failure = thrown;
+            line.stop();
             return Action.BREAK;
         }
     }
@@ -140,7 +115,6 @@ final class ClientIngress implements AutoCloseable
         Image gone;
         while (null != (gone = goneImages.poll()))
         {
-            rejected.remove(gone);
             to.onImageLost(gone.sessionId());
             workCount++;
         }

@@ -165,6 +165,19 @@ public final class Keyring implements AutoCloseable
         return credentials;
     }
 
+    /** Whether the files in the directory are those in force. */
+    public boolean hasPresentFiles()
+    {
+        try
+        {
+            return credentials.texts.equals(Credentials.Texts.read(directory));
+        }
+        catch (final IOException ignore)
+        {
+            return false;
+        }
+    }
+
     /** Runs a task now and at an interval, until the end. */
     public void every(final long seconds, final Runnable task)
     {

@@ -4,6 +4,7 @@ import io.aeron.Aeron;
 import io.aeron.ChannelUri;
 import io.aeron.CommonContext;
 import io.aeron.exceptions.AeronException;
+import io.ukehi.internal.aeron.driver.ClientDriver;
 import io.ukehi.internal.aeron.driver.NamedDirectory;
 import io.ukehi.internal.aeron.stream.AsyncPublication;
 import io.ukehi.internal.aeron.stream.ClientStreams;
@@ -18,10 +19,13 @@ import java.net.InetAddress;
 import java.net.StandardProtocolFamily;
 import java.nio.channels.DatagramChannel;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import org.agrona.CloseHelper;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.concurrent.AgentInvoker;
@@ -51,7 +55,9 @@ public final class AeronClientPort implements ClientPort
     private final int fragmentLimit;
     private final boolean hasIpc;
     private boolean hasWork;
-    private final AsyncPublication.Observer observer = result -> hasWork = true;
+    /** Whether a stream has lacked room since the last {@link #doWork}. */
+    private boolean isBackPressured;
+    private final AsyncPublication.Observer observer = this::onOffer;
     /** Includes {@link #ipc}. */
     private ReplyStream[] streams;
     private ReplyStream ipc;
@@ -77,7 +83,7 @@ public final class AeronClientPort implements ClientPort
             settings.responseStreamId() : GroupStreams.chooseForClient(ThreadLocalRandom.current());
         responseAddress = ResponseAddress.of(settings.responseChannel(), findRoutes(settings));
         hasIpc = null == settings.ipcSearch() && settings.members().stream().anyMatch(ClientEndpoint::isIpc);
-        link = new AeronLink(settings, borrowed);
+        link = new AeronLink(settings, borrowed, sharing(settings));
         try
         {
             listen();
@@ -119,6 +125,21 @@ public final class AeronClientPort implements ClientPort
         // Members may find either family under the client's name, and its port may be fixed. The sockets of a driver in
         // this process are known to take both.
         return isV6 || ResponseAddress.isName(settings.responseChannel()) && settings.embeddedDriver() && hasIpv6();
+    }
+
+    /**
+     * Only clients of the same members share a driver, because a name that is slow to resolve holds up all its new
+     * streams. They must also have had the same address on this machine, which the driver's sockets keep. With security
+     * they share their keys, and the handler that gets the warnings about those.
+     */
+    private ClientDriver.Sharing sharing(final LinkSettings settings)
+    {
+        final Set<List<Object>> ways = routes.values().stream()
+            .map(route -> Arrays.<Object>asList(route.member.channel(), route.recall())).collect(Collectors.toSet());
+        final String certificate = settings.securityDirectoryName();
+        return new ClientDriver.Sharing(
+            Arrays.asList(ways, certificate, null == certificate ? null : settings.errorHandler()),
+            settings.members().size(), responseStreamId);
     }
 
     private static boolean hasIpv6()
@@ -168,7 +189,8 @@ public final class AeronClientPort implements ClientPort
     /** The stream for replies to an address of this machine. It may not be open yet. */
     private ReplyStream streamAt(final InetAddress local)
     {
-        final String channel = responseAddress.listenChannelAt(local);
+        final String own = responseAddress.listenChannelAt(local);
+        final String channel = link.isDriverShared() ? ResponseAddress.onSharedSocket(own) : own;
         for (final ReplyStream stream : streams)
         {
             if (stream.channel.equals(channel))
@@ -212,6 +234,16 @@ public final class AeronClientPort implements ClientPort
         final Outlet outlet = new AsyncPublication(link.aeron(), uri.toString(), member.streamId(), observer);
         route.onOpen(outlet);
         return outlet;
+    }
+
+    private void onOffer(final int result)
+    {
+        hasWork = true;
+        if (Outlet.LATER == result)
+        {
+            isBackPressured = true;
+            link.waitForDriver(true);
+        }
     }
 
     @Override
@@ -283,6 +315,8 @@ public final class AeronClientPort implements ClientPort
     @Override
     public void doWork(final boolean isSilent, final long nowNs)
     {
+        link.waitForDriver(isSilent || isBackPressured);
+        isBackPressured = false;
         isCheckingRoutes &= isSilent;
         if (isSilent && (!hasChecked || nowNs - checkedNs >= DRIVER_CHECK_NS))
         {
@@ -416,19 +450,19 @@ public final class AeronClientPort implements ClientPort
     @Override
     public boolean isReadOnly()
     {
-        return null != link.security && link.security.isReadOnly();
+        return null != link.security() && link.security().isReadOnly();
     }
 
     @Override
     public String refusal()
     {
-        return null == link.security ? null : link.security.refusal();
+        return null == link.security() ? null : link.security().refusal();
     }
 
     @Override
     public String keyProblems()
     {
-        return null == link.security ? null : link.security.problems();
+        return null == link.security() ? null : link.security().problems();
     }
 
     @Override

@@ -29,8 +29,6 @@ import java.util.Objects;
  */
 public final class AeronLink implements AutoCloseable
 {
-    /** Null with security off. */
-    final DriverSecurity security;
     private final LinkSettings ctx;
     private final boolean isOwn;
     /** Null if the client uses another driver than its own. */
@@ -55,17 +53,17 @@ public final class AeronLink implements AutoCloseable
 
     /**
      * @param borrowed as in {@link #borrow}.
+     * @param sharing  null if a driver in this process serves only this client.
      * @throws RuntimeException if there is no media driver.
      */
-    AeronLink(final LinkSettings ctx, final String borrowed)
+    AeronLink(final LinkSettings ctx, final String borrowed, final ClientDriver.Sharing sharing)
     {
         this.borrowed = borrowed;
         this.ctx = ctx;
         isOwn = null == ctx.aeron();
-        security = null == ctx.securityDirectoryName() ? null :
-            new DriverSecurity(ctx.securityDirectoryName(), 0, false, ClientErrors.ofLink(ctx));
         driver = isOwn && ctx.embeddedDriver() ?
-            new ClientDriver(ctx.aeronDirectoryName(), ctx.isDriverInvoked()).securedBy(security) : null;
+            new ClientDriver(ctx.aeronDirectoryName(), ctx.isDriverInvoked()).securedBy(() -> newSecurity(ctx))
+                .sharedAs(sharing) : null;
         idleStrategy =
             null == driver || ctx.hasIdleStrategy() ? ctx.idleStrategy() : driver.clientIdle(ctx.idleStrategy());
         aeron = ctx.aeron();
@@ -83,6 +81,18 @@ public final class AeronLink implements AutoCloseable
                 throw ex;
             }
         }
+    }
+
+    private static DriverSecurity newSecurity(final LinkSettings ctx)
+    {
+        return null == ctx.securityDirectoryName() ?
+            null : new DriverSecurity(ctx.securityDirectoryName(), 0, false, ClientErrors.ofLink(ctx));
+    }
+
+    /** Any thread; null with security off. */
+    DriverSecurity security()
+    {
+        return null == driver ? null : driver.security();
     }
 
     private void connect()
@@ -271,6 +281,21 @@ public final class AeronLink implements AutoCloseable
         return null == driver ? 0 : driver.doWork();
     }
 
+    /** Whether other clients of this process may use the same media driver now. */
+    boolean isDriverShared()
+    {
+        return null != driver && null == borrowed && driver.isShared();
+    }
+
+    /** As {@link ClientDriver#waitForDriver}. */
+    void waitForDriver(final boolean isWaiting)
+    {
+        if (null != driver)
+        {
+            driver.waitForDriver(isWaiting);
+        }
+    }
+
     /** Something was handed to the media driver. */
     void onWork()
     {
@@ -321,6 +346,6 @@ public final class AeronLink implements AutoCloseable
     public void close()
     {
         drop();
-        CloseHelper.closeAll(driver, security, hold);
+        CloseHelper.closeAll(driver, hold);
     }
 }

@@ -64,7 +64,7 @@ final class IpcLink implements AutoCloseable
                 {
                     errors.onError(error);
                 }
-            }), null);
+            }), null, null);
             link = connected;
             replies = ReplyStream.overIpc(link.aeron(), receiver);
             final UnsafeBuffer key = new UnsafeBuffer(new byte[Integer.BYTES]);

@@ -2,26 +2,28 @@ package io.ukehi.internal.client.link;
 
 import io.aeron.Aeron;
 import io.aeron.CommonContext;
+import io.aeron.ErrorCode;
 import io.aeron.Image;
 import io.aeron.Subscription;
 import io.aeron.exceptions.AeronException;
+import io.aeron.exceptions.RegistrationException;
 import io.aeron.logbuffer.ControlledFragmentHandler;
 import io.aeron.logbuffer.ControlledFragmentHandler.Action;
 import io.aeron.logbuffer.Header;
 import io.ukehi.internal.aeron.stream.AsyncPublication;
 import io.ukehi.internal.aeron.stream.GroupStreams;
+import io.ukehi.internal.aeron.stream.ImageLine;
 import io.ukehi.internal.connection.FragmentReceiver;
 import io.ukehi.internal.connection.MessageAssembler;
-import org.agrona.CloseHelper;
-import org.agrona.DirectBuffer;
-import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;
-
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;
 
 /**
  * A client's subscription to the messages of members. Owned by the thread that uses the client, except for one
@@ -34,6 +36,7 @@ final class ReplyStream implements AutoCloseable
     private final Aeron aeron;
     private final FragmentReceiver receiver;
     private final ControlledFragmentHandler fragments = this::onFragment;
+    private final ImageLine line;
     /** Aeron's thread adds to it. */
     private final ManyToOneConcurrentLinkedQueue<Integer> lostImages = new ManyToOneConcurrentLinkedQueue<>();
     /** Aeron's thread changes it. */
@@ -51,6 +54,7 @@ final class ReplyStream implements AutoCloseable
         this.channel = channel;
         this.streamId = streamId;
         this.receiver = receiver;
+        line = new ImageLine(aeron, (image, limit) -> image.controlledPoll(fragments, limit));
     }
 
     /**
@@ -66,9 +70,20 @@ final class ReplyStream implements AutoCloseable
     /** Subscribes unless it is open, and waits for the media driver. */
     void open()
     {
-        if (null == subscription)
+        while (null == subscription)
         {
-            subscription = aeron.addSubscription(channel, streamId, this::onImage, this::onImageLost);
+            try
+            {
+                subscription = aeron.addSubscription(channel, streamId, this::onImage, this::onImageLost);
+            }
+            catch (final RegistrationException ex)
+            {
+                // The driver is still closing this socket if its last user has just left.
+                if (ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE != ex.errorCode())
+                {
+                    throw ex;
+                }
+            }
         }
     }
 
@@ -110,15 +125,19 @@ final class ReplyStream implements AutoCloseable
     /** Returns the number of fragments that it has passed to the receiver. */
     int poll(final int fragmentLimit)
     {
-        return null == subscription ? 0 : subscription.controlledPoll(fragments, fragmentLimit);
+        return null == subscription ? 0 : line.poll(fragmentLimit);
     }
 
     private Action onFragment(final DirectBuffer buffer, final int offset, final int length, final Header header)
     {
         final int flags = header.flags() & MessageAssembler.WHOLE;
         final int messageLength = MessageAssembler.FIRST == flags ? AsyncPublication.messageLengthOf(header) : 0;
-        return receiver.onFragment(header.sessionId(), flags, messageLength, buffer, offset, length) ?
-            Action.CONTINUE : Action.ABORT;
+        if (receiver.onFragment(header.sessionId(), flags, messageLength, buffer, offset, length))
+        {
+            return Action.CONTINUE;
+        }
+        line.keep();
+        return Action.ABORT;
     }
 
     boolean hasImage(final int image)
@@ -129,6 +148,7 @@ final class ReplyStream implements AutoCloseable
     private void onImage(final Image image)
     {
         images.add(image.sessionId());
+        line.add(image);
     }
 
     private void onImageLost(final Image image)

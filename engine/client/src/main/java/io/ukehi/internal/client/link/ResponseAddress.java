@@ -92,6 +92,20 @@ public record ResponseAddress(String listenChannel, String host)
         return isV6 && listenChannel.startsWith(UDP + ANY_V4) ? V6_CHANNEL : listenChannel;
     }
 
+    /**
+     * Lets all subscriptions of a driver to a channel use one socket, also if its port is any free one. A member can
+     * then answer several clients with one datagram, and needs only one socket for them.
+     */
+    static String onSharedSocket(final String channel)
+    {
+        final ChannelUri uri = ChannelUri.parse(channel);
+        if (null == uri.channelTag())
+        {
+            uri.put(CommonContext.TAGS_PARAM_NAME, Integer.toUnsignedString(channel.hashCode()));
+        }
+        return uri.toString();
+    }
+
     /** Whether a setting says where members reach this client. */
     public static boolean isRight(final String setting)
     {

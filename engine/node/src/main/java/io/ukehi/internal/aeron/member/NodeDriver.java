@@ -206,8 +206,9 @@ public final class NodeDriver implements AutoCloseable
         if (null != shared)
         {
             sharedLosses = shared.lossCount();
-            directoryName = shared.directoryName();
-            return EmbeddedDriver.clientContext(directoryName, threads);
+            final EmbeddedDriver latest = shared.latest();
+            directoryName = latest.directoryName();
+            return latest.clientContext();
         }
         if (!settings.isExternal())
         {
@@ -216,7 +217,7 @@ public final class NodeDriver implements AutoCloseable
                     .knownAs(settings.knownHost()),
                 threads, linkErrors, clock);
             directoryName = own.directoryName();
-            return EmbeddedDriver.clientContext(directoryName, threads).driverAgentInvoker(own.invoker());
+            return own.clientContext().driverAgentInvoker(own.invoker());
         }
         final AwakeTimeout timeout = new AwakeTimeout(EXTERNAL_TIMEOUT_NS, clock);
         for (String noDriver; null != (noDriver = NamedDirectory.whyNoDriver(directoryName));)

@@ -50,7 +50,7 @@ public final class SharedDriver implements AutoCloseable
     private EmbeddedDriver launched;
     private DriverGuests guests;
     private long retryNs;
-    private volatile String directoryName;
+    private volatile EmbeddedDriver latest;
     private volatile boolean isLaunched;
     private volatile int lossCount;
     private volatile Exception loss;
@@ -112,7 +112,7 @@ public final class SharedDriver implements AutoCloseable
     {
         launched = launcher.get();
         guests = new DriverGuests(launched.files.counters(), launched.files::commandPosition, this::isGroup);
-        directoryName = launched.directoryName();
+        latest = launched;
         isLaunched = true;
     }
 
@@ -187,10 +187,10 @@ public final class SharedDriver implements AutoCloseable
         return loss;
     }
 
-    /** Where the driver has its files. */
-    String directoryName()
+    /** The driver that was launched last, for its directory and its clients. It may have ended. Any thread. */
+    EmbeddedDriver latest()
     {
-        return directoryName;
+        return latest;
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.ukehi.internal.aeron.version;
 
 import io.aeron.cluster.service.ClusteredServiceContainer;
+import io.aeron.driver.NetworkPublication;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Member;
@@ -97,9 +98,10 @@ class AeronPartTest
     {
         final AeronPart missing = AeronInternals.hasExecutor() ? AeronPart.RESOURCE_QUEUE : AeronPart.EXECUTOR_IDLE;
 
-        assertNotNull(PublicationSender.INSTANCE);
-        assertNull(PublicationSender.find(missing));
-        assertNull(PublicationSender.find(AeronPart.SCAN_IMAGE));
+        assertTrue(StreamDuties.canSend());
+        assertTrue(StreamDuties.arePossible());
+        assertNull(StreamDuties.find(missing, NetworkPublication.class, long.class));
+        assertNull(StreamDuties.find(AeronPart.SCAN_IMAGE, NetworkPublication.class, long.class));
     }
 
     @Test

@@ -57,8 +57,9 @@ class ChangedAeronTest
             new NodeContext();
             new ClientContext();
             final int[] ports = FreePorts.pick(2);
-            try (DriverSecurity security = 0 == args.length ? null : new DriverSecurity(args[0], 8, false, error -> {});
-                ClientDriver driver = new ClientDriver(null, false).securedBy(security);
+            final DriverSecurity security =
+                0 == args.length ? null : new DriverSecurity(args[0], 8, false, error -> {});
+            try (ClientDriver driver = new ClientDriver(null, false).securedBy(() -> security);
                 Aeron aeron = Aeron.connect(driver.launch()))
             {
                 if (null != security)

@@ -2,8 +2,6 @@ package io.ukehi.internal.aeron.driver;
 
 import io.aeron.Aeron;
 import io.aeron.CommonContext;
-import io.aeron.driver.Configuration;
-import io.aeron.driver.MediaDriver;
 import io.ukehi.internal.aeron.encryption.DriverSecurity;
 import io.ukehi.internal.aeron.socket.DriverSockets;
 import io.ukehi.internal.os.FileErrors;
@@ -12,44 +10,54 @@ import io.ukehi.internal.thread.Sleeper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NoOpIdleStrategy;
 
 /**
- * The media driver that a client launches, and how the two wait for each other. Owned by the client's thread.
+ * A client's media driver in this process, and how the two wait for each other. Owned by the client's thread.
  * <p>
  * A polled driver runs on that thread, which sleeps until a datagram comes, so no other thread has to be woken for a
- * command or its reply. Otherwise the driver's thread sleeps until a datagram comes or the client hands something over,
- * and then wakes the client's thread.
+ * command or its reply. Any other driver has a {@link DriverHost thread}, and may be {@link SharedHosts shared}.
  */
 public final class ClientDriver implements AutoCloseable
 {
-    /** Shared memory that the driver needs, with a long command in flight and its reply. */
+    /** Shared memory that the driver needs for a client, with a long command in flight and its reply. */
     public static final long NEEDED_LENGTH = 32 * 1024 * 1024;
 
     private static final String ADVICE =
         ". This client starts its own driver: remove ukehi.client.aeron.dir, or name another directory";
 
-    /** Longest sleeps, in milliseconds. A waiting call has deadlines, and so has Aeron. */
+    /** The longest sleep of the client's thread, in milliseconds. A waiting call has deadlines. */
     private static final long CLIENT_SLEEP = 5;
-    private static final long DRIVER_SLEEP = 20;
+
+    /**
+     * What a driver must know of a client that may share it.
+     *
+     * @param kind only clients with equal ones share a driver.
+     */
+    public record Sharing(Object kind, int memberCount, int replyStreamId)
+    {
+    }
 
     /** The client's thread sleeps on it. It outlives each launched driver. */
     public final Sleeper clientSleeper = new Sleeper();
-    /** Whether the application has replaced Aeron's sockets by properties. No thread can wait for those. */
-    private final boolean hasOtherSockets =
-        null != System.getProperty(Configuration.SEND_CHANNEL_ENDPOINT_SUPPLIER_PROP_NAME) ||
-        null != System.getProperty(Configuration.RECEIVE_CHANNEL_ENDPOINT_SUPPLIER_PROP_NAME);
+    /** Whether the present cycle of the driver has received something for this client. The driver's thread owns it. */
+    boolean hasReplies;
+    private final boolean hasOtherSockets = DriverSockets.hasOtherSockets();
     private final String directoryName;
     private final boolean isPolled;
     private final long tickNs;
-    private final Sleeper driverSleeper;
-    private DriverThreads threads;
+    private final WaitForNews conductorIdle = new WaitForNews(clientSleeper::wake);
     /** Null before the launch and after {@link #stop()}. */
-    private EmbeddedDriver driver;
+    private DriverHost host;
     private boolean hasWork;
-    private DriverSecurity security;
+    private Supplier<DriverSecurity> securities = () -> null;
+    private volatile DriverSecurity security;
+    /** Null if the client has its driver for itself. */
+    private Sharing sharing;
+    private volatile boolean isWaitingForDriver = true;
 
     /** @param directoryName null for one that the client makes. */
     public ClientDriver(final String directoryName, final boolean isPolled)
@@ -63,38 +71,67 @@ public final class ClientDriver implements AutoCloseable
         this.directoryName = directoryName;
         this.isPolled = isPolled && !hasOtherSockets;
         this.tickNs = tickNs;
-        driverSleeper = this.isPolled ? clientSleeper : new Sleeper();
     }
 
-    /** Before the launch; null for no security. The caller closes it. Returns this. */
-    public ClientDriver securedBy(final DriverSecurity driverSecurity)
+    /** Before the launch. Each launched driver gets one security, and closes it. Returns this. */
+    public ClientDriver securedBy(final Supplier<DriverSecurity> driverSecurities)
     {
-        security = driverSecurity;
+        securities = driverSecurities;
         return this;
     }
 
-    /** Launches a driver, also after {@link #stop()}. Returns the settings of an Aeron client for it. */
+    /** Any thread: that of the latest driver, also after its end; null for none. */
+    public DriverSecurity security()
+    {
+        return security;
+    }
+
+    /** Before the launch: lets the client share a driver that has a thread and no named directory. Returns this. */
+    public ClientDriver sharedAs(final Sharing wanted)
+    {
+        sharing = null == directoryName && !isPolled && !hasOtherSockets ? wanted : null;
+        return this;
+    }
+
+    public boolean isShared()
+    {
+        return null != sharing;
+    }
+
+    /** Launches or joins a driver, also after {@link #stop()}. Returns the settings of an Aeron client for it. */
     public Aeron.Context launch()
     {
-        final MediaDriver.Context context = new MediaDriver.Context()
-            .counterValuesBufferLength(Configuration.COUNTERS_VALUES_BUFFER_LENGTH_MIN);
-        final DriverSockets sockets = new DriverSockets(hasOtherSockets ? null : driverSleeper).securedBy(security);
-        threads = new DriverThreads(false);
+        if (isShared())
+        {
+            host = SharedHosts.join(this, sharing, this::newHost);
+        }
+        else
+        {
+            host = newHost();
+            host.add(this);
+        }
+        security = host.security;
+        final Aeron.Context client = host.driver.clientContext();
+        return isPolled ? client.driverAgentInvoker(host.driver.invoker()).useConductorAgentInvoker(true) :
+            hasOtherSockets ? client : client.idleStrategy(conductorIdle);
+    }
+
+    private DriverHost newHost()
+    {
         // All commands and replies pass through this memory. If its name is random, no other user needs it.
-        driver = new EmbeddedDriver(
-            context, takeDirectory(), null == directoryName, null, !hasOtherSockets, sockets, threads);
-        final Aeron.Context client = EmbeddedDriver.clientContext(driver.directoryName(), threads);
-        if (isPolled)
+        final boolean isHidden = null == directoryName;
+        final DriverSecurity keys = securities.get();
+        try
         {
-            client.driverAgentInvoker(driver.invoker()).useConductorAgentInvoker(true);
+            return isPolled || hasOtherSockets ?
+                new DriverHost(takeDirectory(), isHidden, isPolled ? clientSleeper : null, keys) :
+                DriverHost.withThread(takeDirectory(), isHidden, keys, tickNs);
         }
-        else if (!hasOtherSockets)
+        catch (final Throwable ex)
         {
-            threads.start("ukehi-client-driver", this::cycle,
-                new WaitForWork(driverSleeper, tickNs, () -> DRIVER_SLEEP * tickNs, NoOpIdleStrategy.INSTANCE),
-                driverSleeper, driver.errors());
+            CloseHelper.quietClose(keys);
+            throw ex;
         }
-        return client;
     }
 
     private DriverDirectory takeDirectory()
@@ -115,21 +152,48 @@ public final class ClientDriver implements AutoCloseable
         }
     }
 
-    private int cycle()
+    int replyStreamId()
     {
-        final int workCount = driver.invoke();
-        if (workCount > 0)
+        return isShared() ? sharing.replyStreamId() : 0;
+    }
+
+    /**
+     * The driver's thread, after a cycle with work.
+     *
+     * @param hasNews whether the driver has announced a new stream, or the end of one.
+     */
+    void onCycle(final boolean hasNews)
+    {
+        if (hasNews)
         {
+            conductorIdle.wake();
+        }
+        if (hasReplies || isWaitingForDriver)
+        {
+            hasReplies = false;
             clientSleeper.wake();
         }
-        return workCount;
+    }
+
+    /**
+     * Tells a shared driver whether the client waits for more than replies, such as a connection or room in a stream.
+     * Only then does each cycle with work wake the client.
+     */
+    public void waitForDriver(final boolean isWaiting)
+    {
+        if (isShared() && isWaiting != isWaitingForDriver)
+        {
+            isWaitingForDriver = isWaiting;
+            // The driver may have done its part just before.
+            clientSleeper.wake();
+        }
     }
 
     /** Runs a polled driver. Returns work done. */
     public int doWork()
     {
         hasWork = false;
-        return isPolled && null != driver ? driver.invoke() : 0;
+        return isPolled && null != host ? host.driver.invoke() : 0;
     }
 
     /** The client has handed something to the driver. A polled driver must send it before the thread sleeps. */
@@ -139,9 +203,9 @@ public final class ClientDriver implements AutoCloseable
         {
             hasWork = true;
         }
-        else
+        else if (null != host)
         {
-            driverSleeper.wake();
+            host.wake();
         }
     }
 
@@ -162,16 +226,16 @@ public final class ClientDriver implements AutoCloseable
     /** Whether the driver's thread has failed or was interrupted. */
     public boolean hasEnded()
     {
-        return null != driver && threads.hasEnded();
+        return null != host && host.threads.hasEnded();
     }
 
-    /** The driver sends what the client has said last, and ends. */
+    /** The driver sends what the client has said last, and ends unless other clients use it. */
     public void stop()
     {
-        if (null != driver)
+        if (null != host)
         {
-            CloseHelper.quietCloseAll(this::doWork, threads::stop, driver);
-            driver = null;
+            CloseHelper.quietCloseAll(this::doWork, isShared() ? () -> SharedHosts.leave(this, host) : host);
+            host = null;
         }
     }
 
@@ -179,6 +243,6 @@ public final class ClientDriver implements AutoCloseable
     public void close()
     {
         stop();
-        CloseHelper.closeAll(driverSleeper, clientSleeper);
+        clientSleeper.close();
     }
 }

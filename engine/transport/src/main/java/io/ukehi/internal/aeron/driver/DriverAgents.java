@@ -2,35 +2,45 @@ package io.ukehi.internal.aeron.driver;
 
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
+import io.ukehi.internal.aeron.socket.ActiveStreams;
+import io.ukehi.internal.aeron.socket.DriverSockets;
+import io.ukehi.internal.aeron.socket.WholeCycles;
 import io.ukehi.internal.aeron.version.AeronVersions;
 import java.util.Objects;
 import java.util.concurrent.ThreadFactory;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.CompositeAgent;
 import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.NoOpIdleStrategy;
 import org.agrona.concurrent.SystemEpochClock;
 
 /**
  * Runs the sender, the receiver and the conductor of a media driver on one thread. Aeron's own modes for one thread
  * hide these agents. So the driver is launched as if each had a thread, and the factories of those threads keep the
- * agents and start nothing.
+ * agents and start nothing. Between two {@link WholeCycles}, the {@link ActiveStreams} stand in for the agents.
  */
 final class DriverAgents implements Agent
 {
     Agent sender;
     Agent conductor;
+    private final DriverSockets sockets;
     private Agent receiver;
     private Agent cycle;
     private MediaDriver driver;
     /** Null if Aeron runs the executor. */
     private Agent executor;
+    private NanoClock clock;
+    private BooleanSupplier hasCommands = () -> false;
+    private boolean isInWholeCycle;
 
     /** Before the driver is launched. */
-    DriverAgents(final MediaDriver.Context context)
+    DriverAgents(final MediaDriver.Context context, final DriverSockets sockets)
     {
+        this.sockets = sockets;
         context.threadingMode(ThreadingMode.DEDICATED)
             .senderThreadFactory(keeping(agent -> sender = agent))
             .receiverThreadFactory(keeping(agent -> receiver = agent))
@@ -88,8 +98,17 @@ final class DriverAgents implements Agent
             sender = queued.resting(sender);
             executor = queued.executor();
         }
+        sender = new Sending(sender);
         cycle = null == executor ?
             new CompositeAgent(sender, receiver, conductor) : new CompositeAgent(sender, receiver, executor, conductor);
+    }
+
+    /** @param areCommandsWaiting whether clients have sent commands that the conductor has not read. */
+    void skipIdleStreams(final BooleanSupplier areCommandsWaiting)
+    {
+        hasCommands = areCommandsWaiting;
+        clock = driver.context().nanoClock();
+        sockets.activeStreams.onLaunched(driver.context(), conductor);
     }
 
     @Override
@@ -101,7 +120,31 @@ final class DriverAgents implements Agent
     @Override
     public int doWork() throws Exception
     {
-        return cycle.doWork();
+        final int streamCount = sockets.activeStreams.streamCount();
+        if (WholeCycles.areFew(streamCount))
+        {
+            return cycle.doWork();
+        }
+        if (hasCommands.getAsBoolean())
+        {
+            sockets.wholeCycles.onChange();
+        }
+        final long nowNs = clock.nanoTime();
+        final long untilWholeNs = sockets.wholeCycles.untilNs(streamCount, nowNs);
+        if (untilWholeNs > 0)
+        {
+            sockets.comeBackIn(untilWholeNs);
+            return sender.doWork() + sockets.activeStreams.receive(nowNs);
+        }
+        isInWholeCycle = true;
+        try
+        {
+            return cycle.doWork();
+        }
+        finally
+        {
+            isInWholeCycle = false;
+        }
     }
 
     /** Closes the driver, which closes each agent once. No other thread may still run this agent. */
@@ -119,5 +162,37 @@ final class DriverAgents implements Agent
     public String roleName()
     {
         return driver.aeronDirectoryName() + " " + cycle.roleName();
+    }
+
+    /** Aeron's sender, or the active streams in its place. Both leave packed datagrams behind. */
+    private final class Sending implements Agent
+    {
+        private final Agent aerons;
+
+        Sending(final Agent aerons)
+        {
+            this.aerons = aerons;
+        }
+
+        @Override
+        public void onStart()
+        {
+            aerons.onStart();
+        }
+
+        @Override
+        public int doWork() throws Exception
+        {
+            final int workCount = isInWholeCycle || WholeCycles.areFew(sockets.activeStreams.streamCount()) ?
+                aerons.doWork() : sockets.activeStreams.send(clock.nanoTime());
+            sockets.sendPacked();
+            return workCount;
+        }
+
+        @Override
+        public String roleName()
+        {
+            return aerons.roleName();
+        }
     }
 }

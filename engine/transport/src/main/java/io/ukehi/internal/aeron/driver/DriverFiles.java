@@ -125,6 +125,12 @@ public final class DriverFiles implements AutoCloseable
         return commands.consumerPosition();
     }
 
+    /** Whether clients have sent commands that the driver has not read. */
+    boolean hasCommands()
+    {
+        return commands.producerPosition() != commands.consumerPosition();
+    }
+
     /** Up to where the driver has told its clients of new publications and images. */
     public long newsPosition()
     {
@@ -178,14 +184,20 @@ public final class DriverFiles implements AutoCloseable
             return null;
         }
         lookedNs = nowNs;
+        return areThere() ? null : new IllegalStateException("somebody has removed its files in " + directoryName +
+            ". If a session of this user has just ended, set RemoveIPC=no in /etc/systemd/logind.conf");
+    }
+
+    /** Whether the driver still has the files that it needs for new streams. */
+    boolean areThere()
+    {
         // Another user may have taken the name meanwhile, and would get the files of all new streams.
         boolean isThere = Objects.equals(directoryKey, keyOfDirectory());
         for (final File each : needed)
         {
             isThere &= each.exists();
         }
-        return isThere ? null : new IllegalStateException("somebody has removed its files in " + directoryName +
-            ". If a session of this user has just ended, set RemoveIPC=no in /etc/systemd/logind.conf");
+        return isThere;
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.ukehi.internal.aeron.NetworkException;
 import io.ukehi.internal.aeron.SharedMemory;
 import io.ukehi.internal.aeron.socket.DriverSockets;
 import io.ukehi.internal.aeron.stream.BrokenStreams;
+import io.ukehi.internal.aeron.stream.StreamMarks;
 import io.ukehi.internal.aeron.version.AeronInternals;
 import io.ukehi.internal.aeron.version.AeronPart;
 import io.ukehi.internal.aeron.version.AeronVersions;
@@ -54,6 +55,8 @@ public final class EmbeddedDriver implements AutoCloseable
     public final DriverFiles files;
     private final DriverDirectory directory;
     private final MediaDriver driver;
+    private final DriverThreads threads;
+    private final StreamMarks marks;
     private final HelperIdle executor;
     private final DriverAgents agents;
     /** Ends the agents. For an invoked driver it is their {@link AgentInvoker}. */
@@ -81,19 +84,21 @@ public final class EmbeddedDriver implements AutoCloseable
         final DriverThreads threads)
     {
         this.directory = directory;
+        this.threads = threads;
+        marks = sockets.activeStreams.marks;
         // The executor notices the driver's end only when it looks around.
         executor = new HelperIdle(() -> isClosing ? 0 : HelperIdle.LONG_SLEEP_NS, this::hasTasks, sockets::wake);
         MediaDriver launched = null;
         try
         {
-            sockets.applyTo(sockets.followRoundTrips(context));
+            sockets.applyTo(sockets.followRoundTrips(sockets.takePacked(context)));
             if (null != sockets.security && !sockets.security.isOfSelfTest())
             {
                 SealCheck.require();
             }
-            agents = new DriverAgents(context);
+            agents = new DriverAgents(context, sockets);
             context.errorHandler(new BrokenStreams(context, () -> agents.conductor));
-            final QueuedDriver queued = arrangeThreads(context, isInvoked, sockets, threads);
+            final QueuedDriver queued = arrangeThreads(context, isInvoked, sockets);
             final GroupAccess access = null == ipcGroup ? null : new GroupAccess(context, ipcGroup);
             launched = DriverLaunch.launch(context, directory, isHidden || null != access || null != sockets.security);
             agents.onLaunched(launched, queued);
@@ -102,7 +107,7 @@ public final class EmbeddedDriver implements AutoCloseable
             {
                 access.open();
             }
-            owner = start(context, isInvoked, threads);
+            owner = start(context, isInvoked);
         }
         catch (final Throwable ex)
         {
@@ -115,11 +120,15 @@ public final class EmbeddedDriver implements AutoCloseable
         }
         driver = launched;
         files = DriverFiles.map(directoryName());
+        if (isInvoked)
+        {
+            agents.skipIdleStreams(files::hasCommands);
+        }
         invoker = isInvoked ? new SteadyInvoker((AgentInvoker)owner, errors(), this::onWork) : null;
         invoked = isInvoked ? sockets.invokedBy(invoker, invoker.only(agents.sender)) : null;
     }
 
-    private AutoCloseable start(final MediaDriver.Context context, final boolean isInvoked, final DriverThreads threads)
+    private AutoCloseable start(final MediaDriver.Context context, final boolean isInvoked)
     {
         final AtomicCounter errorCount = context.systemCounters().get(SystemCounterDescriptor.ERRORS);
         if (isInvoked)
@@ -147,10 +156,7 @@ public final class EmbeddedDriver implements AutoCloseable
 
     /** Returns null if Aeron starts the executor itself. */
     private QueuedDriver arrangeThreads(
-        final MediaDriver.Context context,
-        final boolean isInvoked,
-        final DriverSockets sockets,
-        final DriverThreads threads)
+        final MediaDriver.Context context, final boolean isInvoked, final DriverSockets sockets)
     {
         if (AeronInternals.hasExecutor())
         {
@@ -242,11 +248,11 @@ public final class EmbeddedDriver implements AutoCloseable
             settings.owner().directorySetting() + "): " + cause.getMessage(), cause);
     }
 
-    /** Settings of an Aeron client for a driver in this process. */
-    public static Aeron.Context clientContext(final String directoryName, final DriverThreads threads)
+    /** Settings of an Aeron client in this process. Any thread. */
+    public Aeron.Context clientContext()
     {
-        return new Aeron.Context()
-            .aeronDirectoryName(directoryName)
+        return marks.shareWith(new Aeron.Context())
+            .aeronDirectoryName(directoryName())
             .awaitingIdleStrategy(threads.awaiting())
             .epochClock(new InProcessClock(SystemEpochClock.INSTANCE))
             .driverTimeoutMs(InProcessClock.DRIVER_TIMEOUT_MS);

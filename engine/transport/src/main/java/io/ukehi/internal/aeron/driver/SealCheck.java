@@ -117,7 +117,7 @@ final class SealCheck
         final DriverSockets sockets = new DriverSockets().securedBy(tap.security);
         final DriverDirectory directory = DriverDirectory.create(CommonContext.getAeronDirectoryName(), NEEDED_LENGTH);
         driver = new EmbeddedDriver(context, directory, true, null, true, sockets, threads);
-        aeron = Aeron.connect(EmbeddedDriver.clientContext(driver.directoryName(), threads)
+        aeron = Aeron.connect(driver.clientContext()
             .errorHandler(error -> driverError = error)
             .driverAgentInvoker(driver.invoker())
             .useConductorAgentInvoker(true));

@@ -33,7 +33,7 @@ import org.agrona.collections.Long2LongHashMap;
 
 /**
  * The security of a member or a client: its keys, a member's TCP ports, and what the endpoints of its media driver
- * share. It outlives a driver that is launched again. With security off there is none.
+ * share. A member's outlives a driver that is launched again. With security off there is none.
  * <p>
  * Security changes only these things in a driver. {@code NetworkPathTest} and {@code WaitingNodeTest} check that loss,
  * sleeping and batching stay as they are.
@@ -49,6 +49,11 @@ import org.agrona.collections.Long2LongHashMap;
  */
 public final class DriverSecurity implements AutoCloseable
 {
+    /** A member takes the streams of so many clients from one media driver. */
+    public static final int MAX_CLIENTS = 32;
+    /** A closed client counts for so long, because the member remembers its streams. */
+    public static final long CLOSED_CLIENT_NS = 2 * StreamOwners.SILENCE_NS;
+
     static final long TO_MEMBER = Long.MIN_VALUE;
 
     private static final long PLAIN_REPORT_S = 10;
@@ -215,6 +220,12 @@ public final class DriverSecurity implements AutoCloseable
     {
         return String.join("", problems.values().stream().sorted().map(problem -> "\n" + problem).toList()) +
             keyring.rights.lowerings();
+    }
+
+    /** Whether a new client would have the same certificate and rights here as with keys of its own. Any thread. */
+    public boolean isAsNew()
+    {
+        return keyring.hasPresentFiles() && null == refusal() && keyring.rights.lowerings().isEmpty();
     }
 
     /** See {@link Rights#isReadOnly}. */

@@ -15,7 +15,8 @@ final class StreamOwners
 {
     /** A stream is free after this silence. Aeron has closed its image long before. */
     static final long SILENCE_NS = TimeUnit.MINUTES.toNanos(1);
-    static final int MAX_STREAMS_OF_CLIENT = 64;
+    /** For all clients that share one media driver. */
+    static final int MAX_STREAMS_OF_CLIENT = 64 * DriverSecurity.MAX_CLIENTS;
     static final int MAX_STREAMS_OF_NAME = 16 * 1024;
 
     private static final long SWEEP_NS = TimeUnit.SECONDS.toNanos(10);

@@ -5,7 +5,7 @@ import io.aeron.driver.NetworkPublication;
 import io.aeron.driver.status.SystemCounterDescriptor;
 import io.ukehi.internal.aeron.offload.UdpOffload;
 import io.ukehi.internal.aeron.stream.StreamKey;
-import io.ukehi.internal.aeron.version.PublicationSender;
+import io.ukehi.internal.aeron.version.StreamDuties;
 import java.util.ArrayDeque;
 import org.agrona.collections.Long2ObjectHashMap;
 
@@ -37,7 +37,7 @@ final class BusyStreams
         }
     }
 
-    private final PublicationSender sender;
+    private final boolean canSend;
     /** By {@link StreamKey#of}. */
     private final Long2ObjectHashMap<Stream> streams = new Long2ObjectHashMap<>();
     private final ArrayDeque<Stream> line = new ArrayDeque<>();
@@ -45,10 +45,10 @@ final class BusyStreams
     private int budgetLength;
     private boolean isInTurn;
 
-    /** @param sender null if Aeron lacks it. Then no stream is ever busy. */
-    BusyStreams(final PublicationSender sender)
+    /** @param canSend as {@link StreamDuties#canSend()}. If not, no stream is ever busy. */
+    BusyStreams(final boolean canSend)
     {
-        this.sender = sender;
+        this.canSend = canSend;
     }
 
     /** Takes the driver's context, which has its clock and counters only after the launch. */
@@ -59,7 +59,7 @@ final class BusyStreams
 
     void add(final NetworkPublication publication)
     {
-        if (null != sender)
+        if (canSend)
         {
             streams.put(StreamKey.of(publication.sessionId(), publication.streamId()), new Stream(publication));
         }
@@ -123,7 +123,7 @@ final class BusyStreams
             int sent;
             do
             {
-                sent = sender.send(stream.publication, nowNs);
+                sent = StreamDuties.send(stream.publication, nowNs);
                 length += sent;
             }
             while (sent > 0 && length + sent <= TURN_LENGTH);

@@ -70,8 +70,6 @@ public final class ReceiveEndpoint extends ReceiveChannelEndpoint
     /** A user who sets Aeron's delay for requests has a network that reorders datagrams. */
     private final boolean isAskingAtOnce = null == System.getProperty(Configuration.NAK_UNICAST_DELAY_PROP_NAME);
     private final ReceiveBuffer socketBuffer = new ReceiveBuffer(this::extendBuffer);
-    /** Whether one read may return several datagrams. */
-    private boolean isJoining;
     private int imageCount;
     private SourceAddresses sources;
     /** Null unless a member listens at all addresses, and is known by one of them. */
@@ -106,7 +104,10 @@ public final class ReceiveEndpoint extends ReceiveChannelEndpoint
         }
         sources = new SourceAddresses(receiveDatagramChannel);
         sockets.onOpen(receiveDatagramChannel, pace);
-        isJoining = sockets.isOffloading() && UdpOffload.join(receiveDatagramChannel);
+        if (sockets.isOffloading())
+        {
+            UdpOffload.join(receiveDatagramChannel);
+        }
     }
 
     /** Aeron gets the socket with most traffic: that of the member's own address, unless that is on loopback. */
@@ -394,7 +395,7 @@ public final class ReceiveEndpoint extends ReceiveChannelEndpoint
     }
 
     /**
-     * Takes one datagram, or several that were joined.
+     * Takes one datagram, or several that the kernel has joined or the sender has {@link PackedDatagram packed}.
      *
      * @return the length of the heartbeats among them, from which nothing follows.
      */
@@ -405,8 +406,7 @@ public final class ReceiveEndpoint extends ReceiveChannelEndpoint
         int runLength;
         for (int at = 0; at < length; at += runLength)
         {
-            // Anybody on the network path can join sealed datagrams.
-            runLength = isJoining || null != sealed ? ContiguousFrames.length(buffer, at, length) : length;
+            runLength = ContiguousFrames.length(buffer, at, length);
             run.wrap(buffer, at, runLength);
             if (runLength < leastLength(run, runLength) || !super.isValidFrame(run, runLength) ||
                 null != sealed && !sealed.admit(run, clock.nanoTime()))
@@ -425,19 +425,8 @@ public final class ReceiveEndpoint extends ReceiveChannelEndpoint
             {
                 case HeaderFlyweight.HDR_TYPE_DATA, HeaderFlyweight.HDR_TYPE_PAD ->
                 {
-                    if (0 == header.frameLength())
-                    {
-                        idleLength += runLength;
-                    }
-                    else
-                    {
-                        sockets.onStream(header.streamId());
-                    }
-                    findGap(0 == header.frameLength() ? 0 : runLength);
-                    if (0 == super.onDataPacket(header, run, runLength, from, transportIndex))
-                    {
-                        askAgainForSetup(from, transportIndex);
-                    }
+                    idleLength += 0 == header.frameLength() ? runLength : 0;
+                    onData(runLength, from, transportIndex);
                 }
                 case HeaderFlyweight.HDR_TYPE_SETUP ->
                     onSetup(new SetupFlyweight(run), runLength, from, transportIndex);
@@ -453,6 +442,30 @@ public final class ReceiveEndpoint extends ReceiveChannelEndpoint
             }
         }
         return idleLength;
+    }
+
+    /** Takes the frames in {@link #run}, or a heartbeat. */
+    private void onData(final int length, final InetSocketAddress from, final int transportIndex)
+    {
+        final boolean isHeartbeat = 0 == header.frameLength();
+        final StreamWindow stream = sockets.windows.get(streamOf(header));
+        findGap(isHeartbeat ? 0 : length);
+        if (0 == super.onDataPacket(header, run, length, from, transportIndex))
+        {
+            askAgainForSetup(from, transportIndex);
+        }
+        if (!isHeartbeat)
+        {
+            sockets.onStream(header.streamId());
+        }
+        if (null != stream)
+        {
+            sockets.activeStreams.activate(stream);
+            if (!isHeartbeat)
+            {
+                stream.mark.set();
+            }
+        }
     }
 
     /** A SETUP that the member has no room for is dropped before Aeron allocates anything. Its sender repeats it. */

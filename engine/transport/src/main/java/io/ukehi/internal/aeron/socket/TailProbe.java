@@ -53,6 +53,11 @@ public final class TailProbe
     private long gap = -1;
     private long gapNs;
 
+    boolean isLossy()
+    {
+        return isLossy;
+    }
+
     /** So many bytes of routine messages were sent. */
     void onRoutine(final int length)
     {

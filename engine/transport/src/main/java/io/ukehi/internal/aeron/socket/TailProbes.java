@@ -156,6 +156,11 @@ final class TailProbes
             if (TailProbe.NEVER != untilNs)
             {
                 sockets.comeBackIn(untilNs);
+                // Each stream has a probe ready after each message, so only those that need it are on time.
+                if (probe.isLossy())
+                {
+                    sockets.activeStreams.activate(sessionId, streamId);
+                }
             }
         }
 

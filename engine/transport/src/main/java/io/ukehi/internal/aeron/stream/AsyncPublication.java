@@ -60,6 +60,10 @@ public final class AsyncPublication implements Outlet
     private final int streamId;
     private final Observer observer;
     private final BufferClaim claim = new BufferClaim();
+    /** Null unless a driver in this process sends the stream. */
+    private final StreamMarks marks;
+    /** Null until that driver has one for the stream. */
+    private StreamMark mark;
     private long registrationId;
     private boolean isMtuLowered;
     private ExclusivePublication publication;
@@ -80,6 +84,7 @@ public final class AsyncPublication implements Outlet
         counters = aeron.countersReader();
         this.channel = channel;
         this.streamId = streamId;
+        marks = channel.startsWith(CommonContext.IPC_CHANNEL) ? null : StreamMarks.of(aeron);
         final long mtu = mtu();
         isMtuLowered = mtu > TermLengths.SHORT / MTUS_PER_TERM && mtu > longestMtu();
         open();
@@ -158,6 +163,10 @@ public final class AsyncPublication implements Outlet
             try
             {
                 publication = aeron.getExclusivePublication(registrationId);
+                if (null != publication)
+                {
+                    tellDriver();
+                }
             }
             catch (final RuntimeException ex)
             {
@@ -170,6 +179,19 @@ public final class AsyncPublication implements Outlet
             }
         }
         return null != publication && !isLost;
+    }
+
+    /** Saves the driver from looking into this stream while it is idle. */
+    private void tellDriver()
+    {
+        if (null == mark && null != marks && null != (mark = marks.get(registrationId)))
+        {
+            mark.onWriter();
+        }
+        if (null != mark)
+        {
+            mark.set();
+        }
     }
 
     @Override
@@ -286,13 +308,13 @@ public final class AsyncPublication implements Outlet
         {
             return isLost ? LOST : LATER;
         }
-        final ReservedValueSupplier mark = isRoutine ? AS_ROUTINE : null;
+        final ReservedValueSupplier routine = isRoutine ? AS_ROUTINE : null;
         long result = Publication.ADMIN_ACTION;
         for (int i = 0; i < MAX_ATTEMPTS && Publication.ADMIN_ACTION == result; i++)
         {
             result = 0 == secondLength ?
-                publication.offer(first, firstOffset, firstLength, mark) :
-                publication.offer(first, firstOffset, firstLength, second, secondOffset, secondLength, mark);
+                publication.offer(first, firstOffset, firstLength, routine) :
+                publication.offer(first, firstOffset, firstLength, second, secondOffset, secondLength, routine);
         }
         return resultOf(result);
     }
@@ -328,6 +350,7 @@ public final class AsyncPublication implements Outlet
             return LOST;
         }
         final int outcome = result > 0 ? SENT : LATER;
+        tellDriver();
         observer.onOffer(outcome);
         return outcome;
     }

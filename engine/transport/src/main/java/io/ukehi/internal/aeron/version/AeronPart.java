@@ -14,6 +14,12 @@ public enum AeronPart
 {
     SEND("driver.NetworkPublication#send/1", Use.SEND_ALONE),
 
+    LIMIT("driver.NetworkPublication#updatePublisherPositionAndLimit/0", Use.SKIP_IDLE),
+    IPC_LIMIT("driver.IpcPublication#updatePublisherPositionAndLimit/0", Use.SKIP_IDLE),
+    IPC_PUBLICATIONS("driver.DriverConductor#ipcPublications", Use.SKIP_IDLE),
+    SEND_STATUS("driver.PublicationImage#sendPendingStatusMessage/1", Use.SKIP_IDLE),
+    ASK_FOR_LOSS("driver.PublicationImage#processPendingLoss/0", Use.SKIP_IDLE),
+
     DATA_POLLER("driver.MediaDriver$Context#dataTransportPoller/0", Use.ITERATE),
     DATA_SOCKETS("driver.media.DataTransportPoller#channelAndTransports", Use.ITERATE),
     CONTROL_POLLER("driver.MediaDriver$Context#controlTransportPoller/0", Use.ITERATE),
@@ -44,6 +50,7 @@ public enum AeronPart
     public enum Use
     {
         SEND_ALONE("to send long messages faster"),
+        SKIP_IDLE("to spend no time on idle streams"),
         ITERATE("to poll its sockets without garbage"),
         END_STREAM("to end a stream with invalid frames"),
         SHARE_FILES("to give a group of users the files of new streams"),

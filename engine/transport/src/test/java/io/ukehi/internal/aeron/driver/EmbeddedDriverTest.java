@@ -66,7 +66,7 @@ class EmbeddedDriverTest
         final DriverThreads threads = new DriverThreads(true);
         final DriverDirectory directory = DriverDirectory.create(CommonContext.getAeronDirectoryName(), 0);
         driver = new EmbeddedDriver(context, directory, false, null, isInvoked, sockets, threads);
-        aeron = Aeron.connect(EmbeddedDriver.clientContext(driver.directoryName(), threads)
+        aeron = Aeron.connect(driver.clientContext()
             .errorHandler(Throwable::printStackTrace).driverAgentInvoker(driver.invoker())
             .useConductorAgentInvoker(true));
     }

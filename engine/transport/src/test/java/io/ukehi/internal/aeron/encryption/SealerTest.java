@@ -359,8 +359,8 @@ class SealerTest
         final long laterNs = 2 * StreamOwners.SILENCE_NS;
         assertTrue(owners.admit(second, 5, 20, laterNs));
         assertEquals(StreamOwners.MAX_STREAMS_OF_CLIENT,
-            IntStream.range(100, 300).filter(session -> owners.admit(first, session, 20, laterNs)).count());
-        assertNull(owners.get(299, 20));
+            IntStream.range(100, 3000).filter(session -> owners.admit(first, session, 20, laterNs)).count());
+        assertNull(owners.get(2999, 20));
     }
 
     @ParameterizedTest

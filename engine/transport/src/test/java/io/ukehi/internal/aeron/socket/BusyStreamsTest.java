@@ -14,7 +14,6 @@ import io.aeron.driver.ThreadingMode;
 import io.aeron.driver.status.SenderPos;
 import io.aeron.driver.status.SystemCounterDescriptor;
 import io.ukehi.internal.aeron.TestDrivers;
-import io.ukehi.internal.aeron.version.PublicationSender;
 import io.ukehi.internal.os.FreePorts;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,9 +47,9 @@ class BusyStreamsTest
     private Aeron aeron;
     private Subscription subscription;
 
-    private void connect(final int count, final PublicationSender sender)
+    private void connect(final int count, final boolean canSend)
     {
-        sockets = new DriverSockets(null, false, sender);
+        sockets = new DriverSockets(null, false, canSend);
         driver = MediaDriver.launch(sockets.applyTo(TestDrivers.context(CommonContext.generateRandomDirName())
             .nanoClock(() -> nowNs).threadingMode(ThreadingMode.INVOKER).errorHandler(errors::add)
             .senderDutyCycleTracker(new DutyCycleTracker()
@@ -131,7 +130,7 @@ class BusyStreamsTest
     @CsvSource({"true,3", "false,42"})
     void shouldNeedACycleForEachDatagramOnlyWhenAeronLacksTheMethod(final boolean hasMethod, final int cycles)
     {
-        connect(1, hasMethod ? PublicationSender.INSTANCE : null);
+        connect(1, hasMethod);
         final long countedBefore = countedLength();
         offerToEach(40);
         sockets.flush();
@@ -144,7 +143,7 @@ class BusyStreamsTest
     @Test
     void shouldStopAtTheWindowAndGoOnAfterAStatusMessage()
     {
-        connect(1, PublicationSender.INSTANCE);
+        connect(1, true);
         offerToEach(WINDOW_DATAGRAMS + 10);
         sockets.flush();
         assertEquals(WINDOW_DATAGRAMS * MTU, sentLength(publications.getFirst()));
@@ -159,7 +158,7 @@ class BusyStreamsTest
     @Test
     void shouldBeginWithTheStreamsForWhichTheBudgetWasTooShort()
     {
-        connect(20, PublicationSender.INSTANCE);
+        connect(20, true);
         offerToEach(WINDOW_DATAGRAMS);
         driver.sharedAgentInvoker().invoke();
 
@@ -173,7 +172,7 @@ class BusyStreamsTest
     @Test
     void shouldGiveNoTurnToAClosedPublication()
     {
-        connect(2, PublicationSender.INSTANCE);
+        connect(2, true);
         offerToEach(1);
         publications.getFirst().close();
         await(() -> CountersReader.NULL_COUNTER_ID == senderPositionId(publications.getFirst()));
@@ -187,7 +186,7 @@ class BusyStreamsTest
     @Test
     void shouldGiveNoTurnWhenAnErrorHasClosedTheDriver()
     {
-        connect(1, PublicationSender.INSTANCE);
+        connect(1, true);
         offerToEach(WINDOW_DATAGRAMS);
         fatalCycle = 2;
 
