@@ -21,6 +21,7 @@ import io.aeron.logbuffer.Header;
 import io.ukehi.internal.cli.load.EchoClient;
 import io.ukehi.internal.cli.load.EchoListener;
 import io.ukehi.internal.cli.load.EchoStateMachine;
+import io.ukehi.internal.os.FreePorts;
 import io.ukehi.internal.os.OwnDirectory;
 import io.ukehi.log.Durability;
 import java.io.File;
@@ -62,6 +63,7 @@ final class AeronClusterSystem implements EchoSystem
     private static final int FIRST_STREAM = 2000;
     private static final int POLL_LIMIT = 26;
     private static final String UDP = "aeron:udp?term-length=" + System.getProperty(AeronTuning.TERM_LENGTH, "8m");
+    private static final String SHORT_UDP = "aeron:udp?term-length=256k|mtu=32k";
 
     /** What its service and its client do. */
     enum Application
@@ -268,7 +270,7 @@ final class AeronClusterSystem implements EchoSystem
         else
         {
             context.ingressChannel(UDP)
-                .ingressEndpoints(settings.join(",", id -> (id - 1) + "=" + endpoint(settings, id, INGRESS_PORT)))
+                .ingressEndpoints(ingressEndpoints(settings))
                 .egressChannel(UDP + "|endpoint=" + host(0) + ":0");
         }
         return switch (application)
@@ -284,6 +286,32 @@ final class AeronClusterSystem implements EchoSystem
                 }
             });
         };
+    }
+
+    /**
+     * The clients share a media driver, an Aeron client and a socket. With long term buffers, their streams would need
+     * too much memory.
+     */
+    @Override
+    public EchoClient connectMany(final ClusterSettings settings, final int count)
+    {
+        final Drivers.Connection connection =
+            new Drivers.Connection(settings, 0, Boolean.getBoolean(AeronTuning.CLIENT_INVOKER));
+        final boolean isSharing = Boolean.getBoolean(AeronTuning.SHARED_STREAMS);
+        final IdleStrategy idle = Drivers.idle(AeronTuning.CLUSTER_IDLE, settings);
+        final String egress = SHORT_UDP + "|endpoint=" + host(0) + ":" + FreePorts.pick(1)[0];
+        return new ManyClients(count, number -> new Client(connection, false, new AeronCluster.Context()
+            .idleStrategy(idle)
+            .ingressChannel(SHORT_UDP)
+            .ingressEndpoints(ingressEndpoints(settings))
+            .isIngressExclusive(!isSharing)
+            .egressChannel(egress)
+            .egressStreamId(FIRST_STREAM + (isSharing ? 0 : number))), connection, idle);
+    }
+
+    private String ingressEndpoints(final ClusterSettings settings)
+    {
+        return settings.join(",", id -> (id - 1) + "=" + endpoint(settings, id, INGRESS_PORT));
     }
 
     private static final class PackedReplies extends Client
@@ -302,6 +330,7 @@ final class AeronClusterSystem implements EchoSystem
 
     static class Client implements EchoClient, EgressListener
     {
+        /** Null if it is not this client's own. */
         private final Drivers.Connection connection;
         private final AeronCluster cluster;
         private EchoListener listener;
@@ -310,7 +339,12 @@ final class AeronClusterSystem implements EchoSystem
         /** Connects through the channels that the context names. Closes the connection when it is closed or fails. */
         Client(final Drivers.Connection connection, final AeronCluster.Context context)
         {
-            this.connection = connection;
+            this(connection, true, context);
+        }
+
+        Client(final Drivers.Connection connection, final boolean isOwn, final AeronCluster.Context context)
+        {
+            this.connection = isOwn ? connection : null;
             try
             {
                 cluster = AeronCluster.connect(context
@@ -321,7 +355,7 @@ final class AeronClusterSystem implements EchoSystem
             }
             catch (final RuntimeException ex)
             {
-                connection.close();
+                CloseHelper.close(this.connection);
                 throw ex;
             }
         }
@@ -336,7 +370,7 @@ final class AeronClusterSystem implements EchoSystem
         public int poll(final EchoListener echoListener)
         {
             listener = echoListener;
-            int work = connection.invoke();
+            int work = null == connection ? 0 : connection.invoke();
             int fragments;
             int polls = 0;
             // A poll takes ten fragments at most.

@@ -28,6 +28,8 @@ record AeronTuning(int cpus, int receiveLength, int sendLength)
     static final String ARCHIVE_THREADING = "aeron.archive.threading.mode";
     /** The benchmark's own property: whether the thread of the load also runs its client's media driver. */
     static final String CLIENT_INVOKER = "aeron.bench.client.invoker";
+    /** The benchmark's own property: whether many clients share two streams, so that one can hold up all. */
+    static final String SHARED_STREAMS = "aeron.bench.client.shared.streams";
     static final int SOCKET_LENGTH = 4 * 1024 * 1024;
 
     /** The short terms of the control streams allow no more. */
@@ -73,6 +75,7 @@ record AeronTuning(int cpus, int receiveLength, int sendLength)
         putFlowControl(properties);
         putThreads(properties);
         putTimeouts(properties);
+        properties.put("aeron.cluster.max.sessions", Integer.toString(Callers.MAX_CLIENTS + 1));
         properties.put("agrona.disable.bounds.checks", "true");
         chosen.stream().filter(AeronTuning::isForAeron).map(flag -> flag.substring(2).split("=", 2))
             .forEach(parts -> properties.put(parts[0], parts.length > 1 ? parts[1] : ""));

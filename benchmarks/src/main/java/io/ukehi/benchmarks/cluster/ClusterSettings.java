@@ -91,6 +91,13 @@ record ClusterSettings(
         return null == idle ? own : idle;
     }
 
+    /** For a further process with clients, whose media driver needs a directory of its own. */
+    ClusterSettings forClients(final int process)
+    {
+        return new ClusterSettings(nodes, layout, durability, idle, isIpcClient, directories,
+            0 == process ? aeronDirectory : aeronDirectory + "-clients-" + process, basePort, electionTimeoutMs, disk);
+    }
+
     /** For another process, which {@link #parse}s them. */
     List<String> toArguments()
     {

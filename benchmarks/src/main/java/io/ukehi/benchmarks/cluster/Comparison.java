@@ -61,9 +61,18 @@ final class Comparison implements Callable<Integer>
             "By default all take part, but " + PACKED + " has no order book.")
     private List<String> kinds;
 
-    @Option(names = "--outstanding", split = ",", defaultValue = "1024,4096,16384," + MAX_IN_FLIGHT,
-        description = "The numbers in flight among which a sweep finds each system's best. One number needs no sweep.")
+    @Option(names = "--outstanding", split = ",",
+        description = "The numbers in flight among which a sweep finds each system's best. One number needs no " +
+            "sweep. The default is 1024,4096,16384," + MAX_IN_FLIGHT + ", or the number of --clients.")
     private List<Integer> outstanding;
+
+    @Option(names = "--clients", defaultValue = "1",
+        description = "If there are several, each has at most one command in flight. Only for the systems ukehi and " +
+            UkehiSystem.SECURE + ", and not for " + PACKED + ".")
+    private int clients;
+
+    @Option(names = "--client-processes", defaultValue = "1", description = "The clients are spread over these.")
+    private int clientProcesses;
 
     @Option(names = "--rate", paramLabel = "PER_SECOND", defaultValue = "0",
         description = "Also compares the p99 at this many commands a second. 0 leaves that out.")
@@ -99,7 +108,8 @@ final class Comparison implements Callable<Integer>
         {
             for (final String system : systems)
             {
-                pairings.compare(side(system, () -> new SideProcesses(system, settings(scratch, 0), common, stop)));
+                pairings.compare(
+                    side(system, () -> new SideProcesses(system, settings(scratch, 0), callers(), common, stop)));
             }
             System.out.printf(Locale.ROOT, "%nAll ratios. The systems on the left have datagrams of %,d bytes.%n",
                 MTU_LENGTH_DEFAULT);
@@ -118,8 +128,14 @@ final class Comparison implements Callable<Integer>
     {
         if (null == kinds)
         {
-            kinds = Stream.of("64k", "8k", "1408", PACKED).filter(kind -> !isBook() || !PACKED.equals(kind)).toList();
+            kinds = Stream.of("64k", "8k", "1408", PACKED)
+                .filter(kind -> !isBook() && 1 == clients || !PACKED.equals(kind)).toList();
         }
+        if (null == outstanding)
+        {
+            outstanding = 1 == clients ? List.of(1024, 4096, 16_384, MAX_IN_FLIGHT) : List.of(clients);
+        }
+        checkClients();
         if (rounds < 1 || warmUpS > MAX_WARM_UP_S)
         {
             throw new IllegalArgumentException(
@@ -157,6 +173,31 @@ final class Comparison implements Callable<Integer>
         return kinds;
     }
 
+    private void checkClients()
+    {
+        if (clients < 1 || clients > Callers.MAX_CLIENTS || clientProcesses < 1 || clientProcesses > clients)
+        {
+            throw new IllegalArgumentException("--clients must be from 1 to " + Callers.MAX_CLIENTS +
+                ", and --client-processes from 1 to the number of clients");
+        }
+        if (clients > 1 && (!Set.of("ukehi", UkehiSystem.SECURE).containsAll(systems) || kinds.contains(PACKED)))
+        {
+            throw new IllegalArgumentException("with several clients, --systems takes only ukehi and " +
+                UkehiSystem.SECURE + ", and --aeron must not have " + PACKED);
+        }
+        if (clients > 1 && (outstanding.stream().anyMatch(count -> count < clientProcesses || count > clients) ||
+            perSecond > 0 && perSecond < clientProcesses))
+        {
+            throw new IllegalArgumentException("with several clients, --outstanding must be at most their number, " +
+                "and both it and --rate at least --client-processes");
+        }
+    }
+
+    private Callers callers()
+    {
+        return new Callers(clients, clientProcesses);
+    }
+
     private boolean isBook()
     {
         return systems.contains(BookSystem.TITLE);
@@ -165,9 +206,10 @@ final class Comparison implements Callable<Integer>
     private void printSettings(final AeronTuning tuning, final List<String> common, final List<String> tuned)
     {
         System.out.printf("Three members %s, on %d CPUs with JDK %s.%n" +
-            "Ukehi's client has useDriverInvoker(true) and fragmentLimit(256). Its members have their defaults, " +
+            "Ukehi's %s fragmentLimit(256). Its members have their defaults, " +
             "with the durability BATCH,%napart from these flags of all JVMs:%n",
-            isBook() ? "run an order book" : "echo commands of " + LENGTH + " bytes", tuning.cpus(), Runtime.version());
+            isBook() ? "run an order book" : "echo commands of " + LENGTH + " bytes", tuning.cpus(), Runtime.version(),
+            1 == clients ? "client has useDriverInvoker(true) and" : clients + " clients have");
         common.forEach(flag -> System.out.println("  " + flag));
         System.out.println("Aeron Cluster " + AeronVersion.VERSION + " has sync level 1. The first one also has " +
             "these flags, and the others differ only in their MTUs:");
@@ -200,7 +242,7 @@ final class Comparison implements Callable<Integer>
         final String prefix = "-D" + AeronTuning.MTU + "=";
         final String mtu = flags.stream().filter(flag -> flag.startsWith(prefix)).findFirst().orElseThrow();
         return side(system + " with MTU " + mtu.substring(prefix.length()),
-            () -> new SideProcesses(system, settings(scratch, 1 + kinds.indexOf(kind)), flags, stop));
+            () -> new SideProcesses(system, settings(scratch, 1 + kinds.indexOf(kind)), callers(), flags, stop));
     }
 
     private Side side(final String title, final Side.Launcher launcher)

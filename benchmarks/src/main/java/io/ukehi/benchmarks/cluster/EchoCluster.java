@@ -108,6 +108,14 @@ final class EchoCluster implements EchoClient
         }
     }
 
+    /** Only connects, to the members that another process has launched. Do not close it, which deletes their logs. */
+    static EchoCluster join(final EchoSystem system, final ClusterSettings settings, final int clientCount)
+    {
+        final EchoCluster cluster = new EchoCluster(system, settings);
+        cluster.connectMany(clientCount);
+        return cluster;
+    }
+
     private void startMembersThread()
     {
         membersRunner = new AgentRunner(settings.newIdleStrategy(), Throwable::printStackTrace, null, new Agent()
@@ -212,6 +220,13 @@ final class EchoCluster implements EchoClient
     List<ProcessHandle> processes()
     {
         return processes.handles();
+    }
+
+    /** Replaces the client by many. */
+    void connectMany(final int count)
+    {
+        closeClient();
+        client = system.connectMany(settings, count);
     }
 
     /** Leaves the members alone. Nothing may be offered or polled afterwards. */

@@ -111,6 +111,12 @@ interface EchoSystem
     /** Opens a client; it may have to be polled for a while until it knows a leader. */
     EchoClient connect(ClusterSettings settings) throws Exception;
 
+    /** Opens many clients in this process, each with its own session and streams. */
+    default EchoClient connectMany(final ClusterSettings settings, final int count)
+    {
+        throw new IllegalArgumentException(title() + " has only one client");
+    }
+
     /** A running member. */
     interface Member extends AutoCloseable
     {

@@ -47,6 +47,15 @@ final class Side implements AutoCloseable
         double perSecond, double p50Us, double p99Us, double cpuNs, double compilerShare, double stillShare,
         boolean isSteady)
     {
+        /** Adds the turn of other clients at the same time. The latencies are the worse ones. */
+        Turn plus(final Turn other)
+        {
+            final double sum = perSecond + other.perSecond;
+            return new Turn(sum, Math.max(p50Us, other.p50Us), Math.max(p99Us, other.p99Us),
+                (cpuNs * perSecond + other.cpuNs * other.perSecond) / Math.max(1, sum),
+                compilerShare + other.compilerShare, Math.max(stillShare, other.stillShare),
+                isSteady && other.isSteady);
+        }
     }
 
     /** After a pause, the pipeline and the CPU's caches have to fill again. */

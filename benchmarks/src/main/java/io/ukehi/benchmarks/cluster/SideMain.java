@@ -8,6 +8,7 @@ import io.ukehi.internal.cli.load.LoadResult;
 import io.ukehi.internal.cli.load.MachineWatch;
 import io.ukehi.internal.cli.load.WarmUp;
 import java.io.BufferedReader;
+import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -15,13 +16,22 @@ import java.util.Locale;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
- * The client's process of {@link SideProcesses}. It starts the members, and ends with its standard input. Each line
- * there has the arguments of {@link Side.Load#run}, and is answered with the components of a {@link Side.Turn}.
+ * A client's process of {@link SideProcesses}. The first one starts the members. Each ends with its standard input.
+ * Each line there has the arguments of {@link Side.Load#run}, and is answered with the components of a
+ * {@link Side.Turn}.
+ * <p>
+ * The arguments are the system, the number of this process, the number of its {@link ManyClients} or 0 for the system's
+ * single client, and the settings.
  */
 final class SideMain
 {
     /** Sets the answers apart from what the JVM and the libraries print. */
     static final String ANSWER = "= ";
+
+    private interface Step
+    {
+        void run() throws IOException;
+    }
 
     private SideMain()
     {
@@ -37,25 +47,45 @@ final class SideMain
         });
         NodeLogs.showOnlyProblems();
         final EchoSystem system = Systems.compared(args[0]);
-        final ClusterSettings settings = ClusterSettings.parse(List.of(args).subList(1, args.length));
-        try (EchoCluster cluster = EchoCluster.launchOrRetry(system, settings, true);
-            BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII)))
+        final int clientCount = Integer.parseInt(args[2]);
+        final ClusterSettings settings = ClusterSettings.parse(List.of(args).subList(3, args.length));
+        if ("0".equals(args[1]))
         {
-            System.out.println(ANSWER);
-            for (String line = in.readLine(); null != line; line = in.readLine())
+            try (EchoCluster cluster = EchoCluster.launchOrRetry(system, settings, true))
             {
-                system.deleteOldLog(settings);
-                cluster.awaitLeader();
-                final long term = cluster.term();
-                final LoadResult result = load(cluster, settings, line.split(" "));
-                cluster.checkRunning();
-                System.out.printf(Locale.ROOT, "%s%f %f %f %f %f %f %b%n", ANSWER, result.perSecond(),
-                    result.micros(50), result.micros(99), result.cpuNsPerCommand(), result.machine().compilerShare(),
-                    result.machine().stillShare(),
-                    term == cluster.term() && 0 == result.unanswered() && result.perSecond() > 0);
+                if (clientCount > 0)
+                {
+                    cluster.connectMany(clientCount);
+                }
+                serve(cluster, settings, () -> system.deleteOldLog(settings));
             }
         }
+        else
+        {
+            final EchoCluster cluster = EchoCluster.join(system, settings, clientCount);
+            serve(cluster, settings, () -> {});
+            cluster.closeClient();
+        }
         System.exit(0);
+    }
+
+    private static void serve(final EchoCluster cluster, final ClusterSettings settings, final Step beforeLoad)
+        throws IOException
+    {
+        final BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII));
+        System.out.println(ANSWER);
+        for (String line = in.readLine(); null != line; line = in.readLine())
+        {
+            beforeLoad.run();
+            cluster.awaitLeader();
+            final long term = cluster.term();
+            final LoadResult result = load(cluster, settings, line.split(" "));
+            cluster.checkRunning();
+            System.out.printf(Locale.ROOT, "%s%f %f %f %f %f %f %b%n", ANSWER, result.perSecond(),
+                result.micros(50), result.micros(99), result.cpuNsPerCommand(), result.machine().compilerShare(),
+                result.machine().stillShare(),
+                term == cluster.term() && 0 == result.unanswered() && result.perSecond() > 0);
+        }
     }
 
     private static LoadResult load(final EchoCluster cluster, final ClusterSettings settings, final String[] words)

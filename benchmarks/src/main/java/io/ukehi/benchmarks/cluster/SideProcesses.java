@@ -8,6 +8,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
@@ -16,8 +17,8 @@ import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 
 /**
- * The processes of one {@link Side}: a {@link SideMain} and its members. SIGSTOP holds them all between two loads, so
- * that neither their polling threads nor their compilers take CPU time from another side.
+ * The processes of one {@link Side}: each {@link SideMain} and the members. SIGSTOP holds them all between two loads,
+ * so that neither their polling threads nor their compilers take CPU time from another side.
  */
 final class SideProcesses implements Side.Load
 {
@@ -26,24 +27,41 @@ final class SideProcesses implements Side.Load
 
     private final String title;
     private final StopSignal stop;
-    private final Process client;
+    private final ClusterSettings settings;
+    private final Callers callers;
+    private final List<String> flags;
+    private final List<Process> clients = new ArrayList<>();
     /** Empty until the cluster has started. */
     private List<ProcessHandle> processes = List.of();
 
-    /** @param flags all JVM flags of the client and the members. */
-    SideProcesses(final String title, final ClusterSettings settings, final List<String> flags, final StopSignal stop)
-        throws IOException
+    /** @param flags all JVM flags of the clients and the members. */
+    SideProcesses(
+        final String title,
+        final ClusterSettings settings,
+        final Callers callers,
+        final List<String> flags,
+        final StopSignal stop) throws IOException
     {
         this.title = title;
+        this.settings = settings;
+        this.callers = callers;
+        this.flags = flags;
         this.stop = stop;
+        startClient();
+    }
+
+    private void startClient() throws IOException
+    {
+        final int number = clients.size();
         final ProcessBuilder builder = Jvm.with(flags.toArray(String[]::new))
             .flags("-XX:-AlwaysPreTouch", "-D" + Drivers.DEFAULTS + "=true")
             .flags("-Dukehi.cluster.id=" + settings.basePort(), "-Dukehi.client.cluster.id=" + settings.basePort())
-            .program(SideMain.class, title);
-        builder.command().addAll(settings.toArguments());
+            .program(SideMain.class, title, number,
+            1 == callers.clients() ? 0 : callers.shareOf(callers.clients(), number));
+        builder.command().addAll(settings.forClients(number).toArguments());
         // These would bring back the flags that are meant for another side.
         builder.environment().keySet().removeAll(List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"));
-        client = builder.redirectErrorStream(true).start();
+        clients.add(builder.redirectErrorStream(true).start());
     }
 
     @Override
@@ -51,23 +69,44 @@ final class SideProcesses implements Side.Load
     {
         if (processes.isEmpty())
         {
-            readAnswer();
-            processes = Stream.concat(client.descendants(), Stream.of(client.toHandle())).toList();
+            readAnswer(clients.getFirst());
+            while (clients.size() < callers.processes())
+            {
+                startClient();
+                readAnswer(clients.getLast());
+            }
+            processes = allProcesses();
         }
         signal("-CONT");
-        // A PrintStream does not throw if the client has ended, and the missing answer then tells so.
-        new PrintStream(client.getOutputStream(), true, StandardCharsets.US_ASCII)
-            .println(pace.inFlight() + " " + pace.perSecond() + " " + leadInMs + " " + measuredMs);
-        final String[] words = readAnswer().split(" ");
+        for (int i = 0; i < clients.size(); i++)
+        {
+            // A PrintStream does not throw if the client has ended, and the missing answer then tells so.
+            new PrintStream(clients.get(i).getOutputStream(), true, StandardCharsets.US_ASCII).println(
+                callers.shareOf(pace.inFlight(), i) + " " + callers.shareOf(pace.perSecond(), i) + " " + leadInMs +
+                " " + measuredMs);
+        }
+        Side.Turn all = null;
+        for (final Process client : clients)
+        {
+            final String[] words = readAnswer(client).split(" ");
+            final Side.Turn turn = new Side.Turn(parseDouble(words[0]), parseDouble(words[1]), parseDouble(words[2]),
+                parseDouble(words[3]), parseDouble(words[4]), parseDouble(words[5]), Boolean.parseBoolean(words[6]));
+            all = null == all ? turn : all.plus(turn);
+        }
         signal("-STOP");
-        return new Side.Turn(parseDouble(words[0]), parseDouble(words[1]), parseDouble(words[2]),
-            parseDouble(words[3]), parseDouble(words[4]), parseDouble(words[5]), Boolean.parseBoolean(words[6]));
+        return all;
     }
 
-    private String readAnswer() throws IOException
+    private List<ProcessHandle> allProcesses()
+    {
+        return Stream.concat(processes.stream(), clients.stream()
+            .flatMap(client -> Stream.concat(client.descendants(), Stream.of(client.toHandle())))).distinct().toList();
+    }
+
+    private String readAnswer(final Process client) throws IOException
     {
         final BufferedReader in = client.inputReader(StandardCharsets.UTF_8);
-        for (String line = readLine(in); null != line; line = readLine(in))
+        for (String line = readLine(client, in); null != line; line = readLine(client, in))
         {
             if (line.startsWith(SideMain.ANSWER))
             {
@@ -80,7 +119,7 @@ final class SideProcesses implements Side.Load
     }
 
     /** Returns null at the end, and soon after a signal, because a start can take a minute. */
-    private String readLine(final BufferedReader in) throws IOException
+    private String readLine(final Process client, final BufferedReader in) throws IOException
     {
         while (!in.ready() && client.isAlive() && !stop.isAsked())
         {
@@ -103,9 +142,14 @@ final class SideProcesses implements Side.Load
     @Override
     public void close()
     {
-        processes = Stream.concat(processes.stream(), client.descendants()).distinct().toList();
-        CloseHelper.quietCloseAll(() -> signal("-CONT"), client.getOutputStream());
-        client.onExit().completeOnTimeout(client, EXIT_S, TimeUnit.SECONDS).join().destroyForcibly();
+        processes = allProcesses();
+        CloseHelper.quietClose(() -> signal("-CONT"));
+        // The first one ends the members.
+        for (final Process client : clients.reversed())
+        {
+            CloseHelper.quietClose(client.getOutputStream());
+            client.onExit().completeOnTimeout(client, EXIT_S, TimeUnit.SECONDS).join();
+        }
         processes.forEach(ProcessHandle::destroyForcibly);
     }
 }

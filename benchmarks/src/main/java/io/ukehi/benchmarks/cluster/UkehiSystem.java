@@ -17,10 +17,6 @@ import io.ukehi.raft.ReadConsistency.Level;
 import io.ukehi.statemachine.ClientIdentity;
 import io.ukehi.statemachine.ClientIdentity.Role;
 import io.ukehi.tap.LogSubscriber;
-import org.agrona.CloseHelper;
-import org.agrona.DirectBuffer;
-import org.agrona.concurrent.IdleStrategy;
-
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -30,6 +26,10 @@ import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.TimeUnit;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.SleepingIdleStrategy;
 
 /**
  * Ukehi, as an application embeds it.
@@ -254,6 +254,18 @@ record UkehiSystem(String title, Threading threading, Level reads, Feed feed) im
             CloseHelper.quietClose(connection);
             throw ex;
         }
+    }
+
+    /** The clients have the default settings, so their media driver has a thread of its own. */
+    @Override
+    public EchoClient connectMany(final ClusterSettings settings, final int count)
+    {
+        final String certificate = certificate(settings, "client", Role.WRITE);
+        return new ManyClients(count, number ->
+        {
+            final UkehiClient client = UkehiClient.connect(clientContext(settings).securityDirectoryName(certificate));
+            return new Client(null, client, new LoadClient(client, null), false);
+        }, null, new SleepingIdleStrategy());
     }
 
     /** @param connection to the driver of all, or null if the client has its own. */

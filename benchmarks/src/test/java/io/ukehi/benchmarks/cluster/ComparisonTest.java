@@ -35,7 +35,9 @@ class ComparisonTest
     {
         for (final String option : List.of("--rounds=0", "--outstanding=0", "--outstanding=65537", "--warmup=31m",
             "--systems=none", "--systems=ukehi-one-thread", "--aeron=4k", "--aeron=8k,8k", "--port=65400",
-            "--rate=-1", "--systems=ukehi-book --aeron=packed", "--systems=ukehi,ukehi-book --aeron=8k"))
+            "--rate=-1", "--systems=ukehi-book --aeron=packed", "--systems=ukehi,ukehi-book --aeron=8k",
+            "--clients=0", "--clients=2", "--systems=ukehi --clients=2 --client-processes=3",
+            "--systems=ukehi --clients=2 --outstanding=3", "--systems=ukehi --clients=2 --aeron=packed"))
         {
             final Comparison comparison = CommandLine.populateCommand(new Comparison(), option.split(" "));
             assertThrows(IllegalArgumentException.class, comparison::call, option);
