@@ -187,6 +187,9 @@ public final class ClientContext
      * default directory, unless it has security or runs its driver on its own thread. A client with an {@code ipc}
      * endpoint uses that member's driver for IPC, and starts its own for the other members. With false it reaches all
      * members through the one driver, and none while that is down.
+     * <p>
+     * The clients of one process share the driver that the first of them has started, if they have the same endpoints
+     * and the same certificate. One that names a directory, or runs the driver on its own thread, shares none.
      */
     public ClientContext embeddedDriver(final boolean value)
     {
