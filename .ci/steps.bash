@@ -62,7 +62,7 @@ step_smoke() { system_tests package -Dgroups='long & smoke' -pl '!benchmarks'; }
 step_aeron()
 {
     named_tests engine/system-tests -Daeron.version=1.54.4 -Daeron-cluster.version=1.51.0 \
-        -Dtest='io/ukehi/internal/aeron/**/*Test,NodeMembersTest,!AeronPartTest#shouldTakeTheVersionOfTheBuild,!AeronVersionsTest#shouldRefuseAnOldAgronaAtEachStart'
+        -Dtest='io/ukehi/internal/aeron/**/*Test,NodeMembersTest,ClientsOfOneProcessTest,!AeronPartTest#shouldTakeTheVersionOfTheBuild,!AeronVersionsTest#shouldRefuseAnOldAgronaAtEachStart'
 }
 
 step_examples()

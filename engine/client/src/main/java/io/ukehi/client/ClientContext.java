@@ -189,7 +189,8 @@ public final class ClientContext
      * members through the one driver, and none while that is down.
      * <p>
      * The clients of one process share the driver that the first of them has started, if they have the same endpoints
-     * and the same certificate. One that names a directory, or runs the driver on its own thread, shares none.
+     * and the same certificate. One that names a directory or a port for replies, or runs the driver on its own thread,
+     * shares none.
      */
     public ClientContext embeddedDriver(final boolean value)
     {

@@ -1072,7 +1072,7 @@ public final class UkehiClient implements AutoCloseable
 
     /**
      * The idle strategy of the calls that wait, which a program that polls in a loop should use too. Without work, the
-     * thread sleeps until the client's own media driver has received something, for 5 ms at most. With another driver,
+     * thread sleeps until a driver that clients start has received something, for 5 ms at most. With another driver,
      * or a strategy in the settings, it is that of {@link ClientContext#idleStrategy()}. Another thread may close the
      * client meanwhile.
      */

@@ -8,15 +8,15 @@
  * machine's address changes, the client reconnects and keeps its session.
  * <p>
  * <b>The media driver.</b> If the client's driver stops, the client waits for the next one and keeps its session. If
- * the program closes the Aeron client that it has passed in, the Ukehi client closes too. With the client's own driver,
- * a call that waits sleeps until the driver receives something. With another driver it waits with the idle strategy,
- * which by default backs off for up to 1 ms.
+ * the program closes the Aeron client that it has passed in, the Ukehi client closes too. With a driver that a client has
+ * started, a call that waits sleeps until the driver receives something. With another driver it waits with the idle
+ * strategy, which by default backs off for up to 1 ms.
  * <p>
  * <b>IPC and UDP.</b> A client with an {@code ipc} endpoint also needs a driver for its UDP traffic to the other
  * members. If that is the driver inside its member's process, the client loses it when the member stops.
  * <pre>
  *   the client has                        it uses for UDP        while its member is down
- *   default settings                      a driver of its own    it goes on
+ *   default settings                      one in its own process it goes on
  *   a member with an external driver      that driver            it goes on, on its own driver if that one is down
  *   a fixed port in its response channel  the member's driver    it goes on, on a driver of its own
  *   no place for the files of a driver    the member's driver    it waits

@@ -1,6 +1,7 @@
 package io.ukehi.node;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -13,11 +14,13 @@ import io.ukehi.client.UkehiClientException;
 import io.ukehi.internal.aeron.driver.DriverFiles;
 import io.ukehi.internal.aeron.encryption.DriverSecurity;
 import io.ukehi.internal.cli.load.EchoStateMachine;
+import io.ukehi.internal.os.FreePorts;
 import io.ukehi.internal.security.Credentials;
 import io.ukehi.internal.security.Pki;
 import io.ukehi.raft.AdminOutcome;
 import io.ukehi.statemachine.ClientIdentity.Role;
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -197,6 +200,30 @@ class ClientsOfOneProcessTest
         clients.forEach(this::assertEcho);
         clients.forEach(client -> assertEquals(1, client.stats().driversLost()));
         assertEquals(1, drivers().size());
+    }
+
+    @Test
+    void shouldFreeAFixedPortWhenItsClientCloses() throws IOException
+    {
+        start(1, context -> context);
+        final int port = FreePorts.pick();
+        connect(context());
+        connect(context().responseChannel("localhost:" + port)).close();
+
+        assertDoesNotThrow(() -> new DatagramSocket(port).close());
+    }
+
+    @Test
+    void shouldKeepItsCertificateForTheNextDriverWhenTheFilesAreGone() throws Exception
+    {
+        startSecured();
+        final UkehiClient client = connectAs("shop");
+        Files.delete(pki.of("shop").resolve(Credentials.KEY_FILE));
+        final Thread driver = drivers().getFirst();
+        driver.interrupt();
+        driver.join();
+
+        assertEcho(client);
     }
 
     @Test

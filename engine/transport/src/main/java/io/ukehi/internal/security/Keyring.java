@@ -93,12 +93,22 @@ public final class Keyring implements AutoCloseable
      */
     public Keyring(final Path directory, final int partnerLimit, final long renewalNs, final ErrorHandler errors)
     {
+        this(directory, Credentials.load(directory, partnerLimit > 0), partnerLimit, renewalNs, errors);
+    }
+
+    private Keyring(
+        final Path directory,
+        final Credentials credentials,
+        final int partnerLimit,
+        final long renewalNs,
+        final ErrorHandler errors)
+    {
         this.directory = directory;
         this.partnerLimit = partnerLimit;
         this.renewalNs = renewalNs;
         this.errors = errors;
         guard = new ThreadGuard(errors);
-        credentials = Credentials.load(directory, isMember());
+        this.credentials = credentials;
         final ThreadFactory threads = Thread.ofPlatform().name("ukehi-keys-", 1).daemon().factory();
         // A member keeps one thread, so that it can renew its keys when the machine gives it no more.
         workers = new ThreadPoolExecutor(
@@ -111,7 +121,7 @@ public final class Keyring implements AutoCloseable
         every(MINUTES.toSeconds(1), recentWarnings::clear);
         every(HOURS.toSeconds(1), () ->
         {
-            final Validity validity = credentials.firstToEnd();
+            final Validity validity = this.credentials.firstToEnd();
             if (validity.isRenewalDue(Instant.now()))
             {
                 warn("in " + directory + ", " + validity.describe(Instant.now()));
@@ -151,6 +161,12 @@ public final class Keyring implements AutoCloseable
         keyring.partners.put(SELF, self);
         keyring.publishKeys();
         return keyring;
+    }
+
+    /** Returns a keyring without keys, in which these credentials stay in force until the files are right. */
+    public Keyring successor()
+    {
+        return new Keyring(directory, credentials, partnerLimit, renewalNs, errors);
     }
 
     /** Whether this process is a member. */

@@ -21,7 +21,6 @@ import java.nio.channels.DatagramChannel;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -129,17 +128,18 @@ public final class AeronClientPort implements ClientPort
 
     /**
      * Only clients of the same members share a driver, because a name that is slow to resolve holds up all its new
-     * streams. They must also have had the same address on this machine, which the driver's sockets keep. With security
-     * they share their keys, and the handler that gets the warnings about those.
+     * streams. With security they share their keys, and the handler that gets the warnings about those.
+     *
+     * @return null for a client with a fixed port, which must be free when the client has closed.
      */
     private ClientDriver.Sharing sharing(final LinkSettings settings)
     {
-        final Set<List<Object>> ways = routes.values().stream()
-            .map(route -> Arrays.<Object>asList(route.member.channel(), route.recall())).collect(Collectors.toSet());
         final String certificate = settings.securityDirectoryName();
-        return new ClientDriver.Sharing(
-            Arrays.asList(ways, certificate, null == certificate ? null : settings.errorHandler()),
-            settings.members().size(), responseStreamId);
+        final List<Object> kind = Arrays.asList(
+            routes.values().stream().map(Route::way).collect(Collectors.toSet()), responseAddress,
+            certificate, null == certificate ? null : settings.errorHandler());
+        return responseAddress.hasFixedPort() ?
+            null : new ClientDriver.Sharing(kind, settings.members().size(), responseStreamId);
     }
 
     private static boolean hasIpv6()

@@ -330,7 +330,8 @@ public final class AeronLink implements AutoCloseable
         {
             // An interrupted thread could not wait for Aeron's threads to end, and Agrona would print that.
             final boolean isInterrupted = Thread.interrupted();
-            CloseHelper.quietCloseAll(ringer, files, aeron, null == driver ? null : driver::stop);
+            CloseHelper.quietCloseAll(ringer, files, null == driver ? null : driver::beforeClose, aeron,
+                null == driver ? null : driver::stop);
             if (isInterrupted)
             {
                 Thread.currentThread().interrupt();

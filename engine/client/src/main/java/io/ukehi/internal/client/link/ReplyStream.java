@@ -10,6 +10,7 @@ import io.aeron.exceptions.RegistrationException;
 import io.aeron.logbuffer.ControlledFragmentHandler;
 import io.aeron.logbuffer.ControlledFragmentHandler.Action;
 import io.aeron.logbuffer.Header;
+import io.aeron.status.ChannelEndpointStatus;
 import io.ukehi.internal.aeron.stream.AsyncPublication;
 import io.ukehi.internal.aeron.stream.GroupStreams;
 import io.ukehi.internal.aeron.stream.ImageLine;
@@ -75,6 +76,7 @@ final class ReplyStream implements AutoCloseable
             try
             {
                 subscription = aeron.addSubscription(channel, streamId, this::onImage, this::onImageLost);
+                dropIfClosing();
             }
             catch (final RegistrationException ex)
             {
@@ -87,6 +89,17 @@ final class ReplyStream implements AutoCloseable
         }
     }
 
+    /** Where Aeron 1.51 refuses a socket that it is closing, later versions hand it out. */
+    private void dropIfClosing()
+    {
+        if (ChannelEndpointStatus.CLOSING == subscription.channelStatus())
+        {
+            subscription.close();
+            subscription = null;
+            registrationId = Aeron.NULL_VALUE;
+        }
+    }
+
     /** Subscribes without waiting, since the driver may be asking for a member's name. Returns whether it is open. */
     boolean tryOpen()
     {
@@ -96,7 +109,10 @@ final class ReplyStream implements AutoCloseable
             {
                 registrationId = aeron.asyncAddSubscription(channel, streamId, this::onImage, this::onImageLost);
             }
-            subscription = null == subscription ? aeron.getSubscription(registrationId) : subscription;
+            if (null == subscription && null != (subscription = aeron.getSubscription(registrationId)))
+            {
+                dropIfClosing();
+            }
         }
         catch (final AeronException ignore)
         {

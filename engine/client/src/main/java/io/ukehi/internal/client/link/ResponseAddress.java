@@ -93,7 +93,7 @@ public record ResponseAddress(String listenChannel, String host)
     }
 
     /**
-     * Lets all subscriptions of a driver to a channel use one socket, also if its port is any free one. A member can
+     * Lets all subscriptions of a driver to a channel use one socket, although its port is any free one. A member can
      * then answer several clients with one datagram, and needs only one socket for them.
      */
     static String onSharedSocket(final String channel)

@@ -3,8 +3,6 @@ package io.ukehi.internal.client.link;
 import io.aeron.ChannelUri;
 import io.aeron.CommonContext;
 import io.ukehi.internal.connection.Outlet;
-import org.agrona.CloseHelper;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Inet6Address;
@@ -13,8 +11,10 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.channels.DatagramChannel;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Executor;
+import org.agrona.CloseHelper;
 
 /**
  * The route from this machine to a member that is reached by UDP, and this machine's address on it.
@@ -141,6 +141,12 @@ final class Route
             // A name service hangs most often when this machine's network has changed.
             check();
         }
+    }
+
+    /** What a socket to the member keeps: its channel, and the addresses of both ends as far as they are known. */
+    List<Object> way()
+    {
+        return Arrays.asList(member.channel(), remote, recall());
     }
 
     /** This machine's present address on the way; null if there is none. Closes the outlets if it has changed. */

@@ -49,11 +49,12 @@ public final class ClientDriver implements AutoCloseable
     private final String directoryName;
     private final boolean isPolled;
     private final long tickNs;
-    private final WaitForNews conductorIdle = new WaitForNews(clientSleeper::wake);
+    /** For the Aeron client of the latest launch. */
+    private volatile WaitForNews conductorIdle = new WaitForNews(clientSleeper::wake);
     /** Null before the launch and after {@link #stop()}. */
     private DriverHost host;
     private boolean hasWork;
-    private Supplier<DriverSecurity> securities = () -> null;
+    private Supplier<DriverSecurity> firstSecurity = () -> null;
     private volatile DriverSecurity security;
     /** Null if the client has its driver for itself. */
     private Sharing sharing;
@@ -73,10 +74,10 @@ public final class ClientDriver implements AutoCloseable
         this.tickNs = tickNs;
     }
 
-    /** Before the launch. Each launched driver gets one security, and closes it. Returns this. */
-    public ClientDriver securedBy(final Supplier<DriverSecurity> driverSecurities)
+    /** Before the launch. A client that joins a driver needs no security of its own. Returns this. */
+    public ClientDriver securedBy(final Supplier<DriverSecurity> driverSecurity)
     {
-        securities = driverSecurities;
+        firstSecurity = driverSecurity;
         return this;
     }
 
@@ -101,6 +102,7 @@ public final class ClientDriver implements AutoCloseable
     /** Launches or joins a driver, also after {@link #stop()}. Returns the settings of an Aeron client for it. */
     public Aeron.Context launch()
     {
+        conductorIdle = new WaitForNews(clientSleeper::wake);
         if (isShared())
         {
             host = SharedHosts.join(this, sharing, this::newHost);
@@ -120,7 +122,7 @@ public final class ClientDriver implements AutoCloseable
     {
         // All commands and replies pass through this memory. If its name is random, no other user needs it.
         final boolean isHidden = null == directoryName;
-        final DriverSecurity keys = securities.get();
+        final DriverSecurity keys = null == security ? firstSecurity.get() : security.successor();
         try
         {
             return isPolled || hasOtherSockets ?
@@ -227,6 +229,12 @@ public final class ClientDriver implements AutoCloseable
     public boolean hasEnded()
     {
         return null != host && host.threads.hasEnded();
+    }
+
+    /** Lets the Aeron client of the latest launch close without delay. */
+    public void beforeClose()
+    {
+        conductorIdle.beforeClose();
     }
 
     /** The driver sends what the client has said last, and ends unless other clients use it. */

@@ -33,8 +33,10 @@ final class DriverAgents implements Agent
     private MediaDriver driver;
     /** Null if Aeron runs the executor. */
     private Agent executor;
+    /** Null with Aeron 1.51. */
+    private QueuedDriver queued;
     private NanoClock clock;
-    private BooleanSupplier hasCommands = () -> false;
+    private BooleanSupplier hasCommands;
     private boolean isInWholeCycle;
 
     /** Before the driver is launched. */
@@ -85,14 +87,15 @@ final class DriverAgents implements Agent
         });
     }
 
-    /** @param queued null with Aeron 1.51. */
-    void onLaunched(final MediaDriver launched, final QueuedDriver queued)
+    /** @param queues null with Aeron 1.51. */
+    void onLaunched(final MediaDriver launched, final QueuedDriver queues)
     {
         if (null == sender || null == receiver || null == conductor)
         {
             throw AeronVersions.unfit("a thread factory for each of the driver's sender, receiver and conductor", null);
         }
         driver = launched;
+        queued = queues;
         if (null != queued)
         {
             sender = queued.resting(sender);
@@ -106,7 +109,7 @@ final class DriverAgents implements Agent
     /** @param areCommandsWaiting whether clients have sent commands that the conductor has not read. */
     void skipIdleStreams(final BooleanSupplier areCommandsWaiting)
     {
-        hasCommands = areCommandsWaiting;
+        hasCommands = () -> areCommandsWaiting.getAsBoolean() || null != queued && queued.hasCommands();
         clock = driver.context().nanoClock();
         sockets.activeStreams.onLaunched(driver.context(), conductor);
     }
@@ -186,7 +189,7 @@ final class DriverAgents implements Agent
             final int workCount = isInWholeCycle || WholeCycles.areFew(sockets.activeStreams.streamCount()) ?
                 aerons.doWork() : sockets.activeStreams.send(clock.nanoTime());
             sockets.sendPacked();
-            return workCount;
+            return workCount + sockets.activeStreams.readAnswers();
         }
 
         @Override

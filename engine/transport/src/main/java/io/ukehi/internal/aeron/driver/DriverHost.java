@@ -1,6 +1,5 @@
 package io.ukehi.internal.aeron.driver;
 
-import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
 import io.ukehi.internal.aeron.encryption.DriverSecurity;
 import io.ukehi.internal.aeron.socket.DriverSockets;
@@ -18,8 +17,8 @@ import org.agrona.concurrent.NoOpIdleStrategy;
  * A running media driver, and the clients of this process that use it. Its thread sleeps until a datagram comes or a
  * client hands something over, and then wakes only the clients that have a reason to look.
  * <p>
- * That thread runs no code of a client or its program, and waits for none. Each client has its own Aeron client and its
- * own streams. So one that hangs, is interrupted or is not polled holds up no other. Any thread.
+ * That thread waits for no client. Each client has its own Aeron client and its own streams. So one that hangs, is
+ * interrupted or is not polled holds up no other. Any thread.
  */
 final class DriverHost implements AutoCloseable
 {
@@ -53,7 +52,7 @@ final class DriverHost implements AutoCloseable
     {
         this.security = security;
         driver = new EmbeddedDriver(
-            new MediaDriver.Context().counterValuesBufferLength(Configuration.COUNTERS_VALUES_BUFFER_LENGTH_MIN),
+            new MediaDriver.Context().counterValuesBufferLength(SharedHosts.COUNTERS_LENGTH),
             directory, isHidden, null, null != sleeper,
             new DriverSockets(sleeper).securedBy(security).onStream(this::onStream), threads);
     }

@@ -315,6 +315,6 @@ public final class EmbeddedDriver implements AutoCloseable
     {
         isClosing = true;
         executor.wake();
-        CloseHelper.closeAll(owner, files, directory);
+        CloseHelper.closeAll(owner, files, directory, marks::clear);
     }
 }

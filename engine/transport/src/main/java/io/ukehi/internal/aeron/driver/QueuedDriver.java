@@ -10,6 +10,7 @@ import io.ukehi.internal.aeron.version.AeronPart;
 import io.ukehi.internal.aeron.version.AeronVersions;
 import io.ukehi.internal.thread.HelperIdle;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.concurrent.Agent;
@@ -32,6 +33,9 @@ public final class QueuedDriver
 {
     private final MediaDriver.Context context;
     private final OneToOneConcurrentArrayQueue<Runnable> tasks;
+    private final Queue<Runnable> senderQueue;
+    private final Queue<Runnable> receiverQueue;
+    private final Queue<Runnable> conductorQueue;
     private final HelperIdle idle;
     private final Thread thread;
     private Agent resources;
@@ -49,9 +53,12 @@ public final class QueuedDriver
             use(AeronPart.RESOURCE_QUEUE, context, tasks);
             use(AeronPart.RESOURCE_THREADS, context, DriverAgents.keeping(agent -> resources = agent));
         }
-        use(AeronPart.SENDER_QUEUE, context, new OneToOneConcurrentArrayQueue<Runnable>(capacity));
-        use(AeronPart.RECEIVER_QUEUE, context, new OneToOneConcurrentArrayQueue<Runnable>(capacity));
-        use(AeronPart.CONDUCTOR_QUEUE, context, sockets.conductorQueue);
+        senderQueue = new OneToOneConcurrentArrayQueue<>(capacity);
+        receiverQueue = new OneToOneConcurrentArrayQueue<>(capacity);
+        conductorQueue = sockets.conductorQueue;
+        use(AeronPart.SENDER_QUEUE, context, senderQueue);
+        use(AeronPart.RECEIVER_QUEUE, context, receiverQueue);
+        use(AeronPart.CONDUCTOR_QUEUE, context, conductorQueue);
         idle = new HelperIdle(() -> HelperIdle.LONG_SLEEP_NS, () -> isClosing || !tasks.isEmpty(), sockets::wake);
         thread = executors.newThread(this::runResources);
         thread.setName("aeron-executor");
@@ -61,6 +68,12 @@ public final class QueuedDriver
     Agent executor()
     {
         return null == resources ? null : new ResourceWaker();
+    }
+
+    /** Whether the driver's parts have commands for each other. Each takes at most one in a cycle. */
+    boolean hasCommands()
+    {
+        return !senderQueue.isEmpty() || !receiverQueue.isEmpty() || !conductorQueue.isEmpty();
     }
 
     /** After the launch: returns a sender that reports only real work. */

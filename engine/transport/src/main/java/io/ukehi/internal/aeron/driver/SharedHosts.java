@@ -12,11 +12,11 @@ import org.agrona.concurrent.status.CountersReader;
  */
 final class SharedHosts
 {
-    /**
-     * The most links between clients and members on one driver. Each needs ten counters, so these take up to half of
-     * the counters. The rest is for streams that grow or linger, and for members that the clients learn of.
-     */
+    /** The most links between clients and the members in their settings. Each link needs ten counters. */
     static final int MAX_LINKS = 384;
+
+    /** That is also enough if the most clients know only three members of seven, and learn of the others. */
+    static final int COUNTERS_LENGTH = 10 * 1024 * CountersReader.COUNTER_LENGTH;
 
     private static final int LEAST_MEMBERS = 3;
 

@@ -20,6 +20,7 @@ final class WaitForNews implements ResetByWork
     private final Runnable onWork;
     private volatile Thread thread;
     private volatile boolean hasNews = true;
+    private volatile boolean isEnding;
     private long sleepNs;
 
     /** @param onWork called when the Aeron client may have opened or closed a stream. */
@@ -39,7 +40,7 @@ final class WaitForNews implements ResetByWork
         }
         else
         {
-            LockSupport.parkNanos(sleepNs);
+            LockSupport.parkNanos(isEnding ? FIRST_SLEEP_NS : sleepNs);
             sleepNs = Math.min(BACKOFF * sleepNs, MAX_SLEEP_NS);
         }
     }
@@ -48,6 +49,13 @@ final class WaitForNews implements ResetByWork
     public void reset()
     {
         onWork.run();
+    }
+
+    /** The Aeron client is about to be closed. It then waits for its thread, but does not wake it. */
+    void beforeClose()
+    {
+        isEnding = true;
+        wake();
     }
 
     /** Any thread. */

@@ -97,6 +97,12 @@ public final class DriverSecurity implements AutoCloseable
         }
     }
 
+    /** For the next driver of a client. The files may be unusable just now. */
+    public DriverSecurity successor()
+    {
+        return new DriverSecurity(keyring.successor(), sealer.isPlainAllowed);
+    }
+
     /** Adds what is wrong with the directory in a setting. */
     public static void check(
         final String property, final String directory, final boolean isMember, final List<String> problems)

@@ -35,6 +35,8 @@ import org.agrona.concurrent.Agent;
  */
 public final class ActiveStreams
 {
+    private static final int ANSWERS_PER_STREAM = 4;
+
     private final class Outgoing
     {
         private final NetworkPublication publication;
@@ -74,6 +76,7 @@ public final class ActiveStreams
     private UdpTransportPoller controlSockets;
     private List<?> images;
     private List<?> ipcPublications;
+    private boolean mayHaveAnswers;
     /** False once a stream has sockets or a window of the user's choice, which tell this class nothing. */
     private boolean knowsAllStreams = !DriverSockets.hasOtherSockets();
 
@@ -118,6 +121,8 @@ public final class ActiveStreams
     void remove(final NetworkPublication publication)
     {
         marks.remove(publication.subscribableRegistrationId());
+        // With few streams no cycle does this, and the inbox would keep each closed one.
+        inbox.drain();
         for (int i = all.size() - 1; i >= 0; i--)
         {
             final Outgoing stream = all.get(i);
@@ -184,6 +189,27 @@ public final class ActiveStreams
         }
         context.systemCounters().get(SystemCounterDescriptor.BYTES_SENT).getAndAddRelease(length);
         return length + receivedLength;
+    }
+
+    /** A socket with many streams has had a status message or the like, and may have more. */
+    void onAnswer()
+    {
+        mayHaveAnswers = true;
+    }
+
+    /**
+     * Aeron reads one datagram from a socket in each cycle, but each stream gets several status messages a second. So
+     * they would pile up while duty cycles are long. Returns the bytes read.
+     */
+    public int readAnswers()
+    {
+        int length = 0;
+        for (int i = 0; mayHaveAnswers && null != controlSockets && i < ANSWERS_PER_STREAM * all.size(); i++)
+        {
+            mayHaveAnswers = false;
+            length += controlSockets.pollTransports();
+        }
+        return length;
     }
 
     /** As a cycle of Aeron's receiver and conductor, right after {@link #send}. Returns work done. */

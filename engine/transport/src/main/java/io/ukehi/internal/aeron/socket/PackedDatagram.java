@@ -72,7 +72,7 @@ final class PackedDatagram
         return frames.limit(length).position(0);
     }
 
-    void onSent()
+    void clear()
     {
         length = 0;
     }

@@ -41,6 +41,12 @@ public final class StreamMarks
         marks.remove(registrationId);
     }
 
+    /** The driver has ended. A mark leads to its reader's context, which could otherwise never be collected. */
+    public void clear()
+    {
+        marks.clear();
+    }
+
     /** Null if the stream has none. Allocates. */
     public StreamMark get(final long registrationId)
     {

@@ -77,8 +77,8 @@ public final class AeronVersions
                 ". If it misbehaves, use Aeron " + TESTED_NAMES + " with Agrona 2.x");
             if (null != load(LOADER, TRANSPORT.getLast()))
             {
-                Stream.of(AeronPart.Use.SEND_ALONE, AeronPart.Use.ITERATE, AeronPart.Use.RESOURCES,
-                    AeronPart.Use.END_STREAM)
+                Stream.of(AeronPart.Use.SEND_ALONE, AeronPart.Use.SKIP_IDLE, AeronPart.Use.ITERATE,
+                    AeronPart.Use.RESOURCES, AeronPart.Use.END_STREAM)
                     .flatMap(use -> use.missing().stream()).forEach(part -> text.append(". It misses ").append(part));
             }
             System.getLogger("io.ukehi").log(System.Logger.Level.WARNING, text.toString());

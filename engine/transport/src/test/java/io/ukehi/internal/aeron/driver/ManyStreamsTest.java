@@ -2,6 +2,7 @@ package io.ukehi.internal.aeron.driver;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.Aeron;
@@ -22,6 +23,7 @@ import io.ukehi.internal.shm.DriverDirectory;
 import io.ukehi.internal.thread.Sleeper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.ref.WeakReference;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
@@ -279,15 +281,38 @@ class ManyStreamsTest
         assertEquals(2, dataLengths.size());
     }
 
-    @Test
-    void shouldKeepIdleStreamsAliveBeyondAeronsTimeouts() throws IOException
+    /** Long cycles must still read the status messages of all streams of a socket. */
+    @ParameterizedTest
+    @ValueSource(ints = {50, 500})
+    void shouldKeepIdleStreamsAliveBeyondAeronsTimeouts(final int cycleMs) throws IOException
     {
         connect();
-        final long endNs = nowNs + TimeUnit.SECONDS.toNanos(15);
-        await(TimeUnit.MILLISECONDS.toNanos(50), () -> nowNs >= endNs);
+        final long endNs = nowNs + TimeUnit.SECONDS.toNanos(20);
+        await(TimeUnit.MILLISECONDS.toNanos(cycleMs), () ->
+        {
+            assertTrue(publications.stream().allMatch(AsyncPublication::isConnected));
+            return nowNs >= endNs;
+        });
 
         assertEquals(STREAMS, subscription.imageCount());
-        assertTrue(publications.stream().allMatch(AsyncPublication::isConnected));
+    }
+
+    @Test
+    void shouldKeepNothingOfAClosedDriver() throws IOException
+    {
+        connect();
+        final WeakReference<Aeron.Context> context = new WeakReference<>(aeron.context());
+        CloseHelper.closeAll(aeron, driver);
+        publications.clear();
+        aeron = null;
+        driver = null;
+        line = null;
+        subscription = null;
+        // The selector still has the keys of the closed sockets.
+        sleeper.close();
+        System.gc();
+
+        assertNull(context.get());
     }
 
     /** Aeron's own receiver sends no tag, and would take all frames for those of the first stream. */
