@@ -8,9 +8,9 @@
  * machine's address changes, the client reconnects and keeps its session.
  * <p>
  * <b>The media driver.</b> If the client's driver stops, the client waits for the next one and keeps its session. If
- * the program closes the Aeron client that it has passed in, the Ukehi client closes too. With a driver that a client has
- * started, a call that waits sleeps until the driver receives something. With another driver it waits with the idle
- * strategy, which by default backs off for up to 1 ms.
+ * the program closes the Aeron client that it has passed in, the Ukehi client closes too. With a driver that a client
+ * has started, a call that waits sleeps until the driver receives something. With another driver it waits with the
+ * idle strategy, which by default backs off for up to 1 ms.
  * <p>
  * <b>IPC and UDP.</b> A client with an {@code ipc} endpoint also needs a driver for its UDP traffic to the other
  * members. If that is the driver inside its member's process, the client loses it when the member stops.

@@ -1,5 +1,6 @@
 package io.ukehi.node;
 
+import static io.ukehi.Await.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -20,6 +21,7 @@ import io.ukehi.internal.security.Pki;
 import io.ukehi.raft.AdminOutcome;
 import io.ukehi.statemachine.ClientIdentity.Role;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.net.DatagramSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +32,7 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
+import org.agrona.ErrorHandler;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -200,6 +203,28 @@ class ClientsOfOneProcessTest
         clients.forEach(this::assertEcho);
         clients.forEach(client -> assertEquals(1, client.stats().driversLost()));
         assertEquals(1, drivers().size());
+    }
+
+    @Test
+    void shouldKeepNothingOfAClosedClient() throws IOException
+    {
+        start(1, context -> context);
+        final WeakReference<ErrorHandler> handler = useClientWith(new ArrayList<Throwable>()::add);
+
+        await(() ->
+        {
+            System.gc();
+            return null == handler.get();
+        });
+    }
+
+    private WeakReference<ErrorHandler> useClientWith(final ErrorHandler handler)
+    {
+        try (UkehiClient client = UkehiClient.connect(context().errorHandler(handler)))
+        {
+            assertEcho(client);
+        }
+        return new WeakReference<>(handler);
     }
 
     @Test

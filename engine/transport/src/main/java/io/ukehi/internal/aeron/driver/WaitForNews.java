@@ -6,8 +6,8 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Lets the thread of an Aeron client sleep until its driver announces a new stream or the end of one. Aeron's own
- * strategy looks every 16 ms, which wakes a process with many clients thousands of times a second, and still delays each
- * step of a new connection.
+ * strategy looks every 16 ms, which wakes a process with many clients thousands of times a second, and still delays
+ * each step of a new connection.
  */
 final class WaitForNews implements ResetByWork
 {

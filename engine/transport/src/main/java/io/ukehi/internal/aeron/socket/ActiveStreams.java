@@ -28,8 +28,8 @@ import org.agrona.concurrent.Agent;
  *                  or its receiver sends something            and for ever if its writer sets no mark
  *   an image       a datagram comes                           until its readers have reached the newest data
  * </pre>
- * A stream also stays active while it has a timer for a loss. The whole cycles serve all streams, so one that this class
- * overlooks is only slower.
+ * A stream also stays active while it has a timer for a loss. The whole cycles serve all streams, so one that this
+ * class overlooks is only slower.
  * <p>
  * Owned by the thread that runs the whole driver.
  */
@@ -107,6 +107,12 @@ public final class ActiveStreams
     public int streamCount()
     {
         return null != context && knowsAllStreams ? all.size() + images.size() : 0;
+    }
+
+    /** The streams that the next cycle serves. */
+    public int activeCount()
+    {
+        return outgoing.size() + incoming.size();
     }
 
     void add(final NetworkPublication publication)

@@ -14,11 +14,11 @@ public final class WholeCycles
     /** A member of seven with a few clients has no more. */
     static final int FEW_STREAMS = 32;
 
-    /** A visit takes up to a microsecond, because it misses the CPU's caches. */
-    static final long INTERVAL_PER_STREAM_NS = TimeUnit.MICROSECONDS.toNanos(50);
+    /** A visit takes a microsecond or two, because it misses the CPU's caches. */
+    static final long INTERVAL_PER_STREAM_NS = TimeUnit.MICROSECONDS.toNanos(100);
 
-    /** Well below Aeron's shortest regular timer, which is that of heartbeats. */
-    static final long MAX_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(25);
+    /** Half of Aeron's shortest regular timer, which is that of heartbeats. */
+    static final long MAX_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /** A change passes through the driver's conductor, sender and receiver, and each may leave it to the next cycle. */
     static final int CYCLES_FOR_CHANGE = 4;
@@ -33,7 +33,7 @@ public final class WholeCycles
         isChanging = true;
     }
 
-    /** For a driver with many streams: returns the time until the next whole cycle. For 0 the caller must run one now. */
+    /** With many streams: returns the time until the next whole cycle. For 0 the caller must run one now. */
     public long untilNs(final int streamCount, final long nowNs)
     {
         if (isChanging)

@@ -2,7 +2,6 @@ package io.ukehi.internal.aeron.driver;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.Aeron;
@@ -23,7 +22,6 @@ import io.ukehi.internal.shm.DriverDirectory;
 import io.ukehi.internal.thread.Sleeper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.ref.WeakReference;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
@@ -59,6 +57,7 @@ class ManyStreamsTest
     private final InetSocketAddress receiver = new InetSocketAddress("127.0.0.1", ports[0]);
     private final String channel = "aeron:udp?term-length=64k|endpoint=127.0.0.1:" + ports[1];
     private final Sleeper sleeper = new Sleeper();
+    private final DriverSockets sockets = new DriverSockets(sleeper, false);
     private final ByteBuffer datagram = ByteBuffer.allocateDirect(TERM_LENGTH);
     private final UnsafeBuffer message = new UnsafeBuffer(new byte[1000]);
     private final List<AsyncPublication> publications = new ArrayList<>();
@@ -92,7 +91,7 @@ class ManyStreamsTest
                 }
             });
         driver = new EmbeddedDriver(context, DriverDirectory.create(CommonContext.getAeronDirectoryName(), 0), false,
-            null, true, new DriverSockets(sleeper, false), new DriverThreads(true));
+            null, true, sockets, new DriverThreads(true));
         aeron = Aeron.connect(driver.clientContext().errorHandler(errors::add)
             .driverAgentInvoker(driver.invoker()).useConductorAgentInvoker(true));
         line = new ImageLine(aeron, (image, limit) ->
@@ -206,7 +205,7 @@ class ManyStreamsTest
     }
 
     @Test
-    void shouldReadOnlyTheStreamThatHasData() throws IOException
+    void shouldServeAndReadOnlyTheStreamThatHasData() throws IOException
     {
         connect();
         assertTrue(offer(7, 0, SHORT));
@@ -214,6 +213,7 @@ class ManyStreamsTest
         IntStream.range(0, 10).forEach(i -> step());
 
         assertEquals(2, readCount, "one read for the message, and one that finds no more");
+        assertEquals(0, sockets.activeStreams.activeCount());
     }
 
     @Test
@@ -295,24 +295,6 @@ class ManyStreamsTest
         });
 
         assertEquals(STREAMS, subscription.imageCount());
-    }
-
-    @Test
-    void shouldKeepNothingOfAClosedDriver() throws IOException
-    {
-        connect();
-        final WeakReference<Aeron.Context> context = new WeakReference<>(aeron.context());
-        CloseHelper.closeAll(aeron, driver);
-        publications.clear();
-        aeron = null;
-        driver = null;
-        line = null;
-        subscription = null;
-        // The selector still has the keys of the closed sockets.
-        sleeper.close();
-        System.gc();
-
-        assertNull(context.get());
     }
 
     /** Aeron's own receiver sends no tag, and would take all frames for those of the first stream. */
