@@ -17,6 +17,7 @@ import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
+import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.logbuffer.Header;
 import io.ukehi.internal.cli.load.EchoClient;
 import io.ukehi.internal.cli.load.EchoListener;
@@ -63,7 +64,7 @@ final class AeronClusterSystem implements EchoSystem
     private static final int FIRST_STREAM = 2000;
     private static final int POLL_LIMIT = 26;
     private static final String UDP = "aeron:udp?term-length=" + System.getProperty(AeronTuning.TERM_LENGTH, "8m");
-    private static final String SHORT_UDP = "aeron:udp?term-length=256k|mtu=32k";
+    private static final int SHORT_TERM_LENGTH = 256 * 1024;
 
     /** What its service and its client do. */
     enum Application
@@ -297,16 +298,18 @@ final class AeronClusterSystem implements EchoSystem
     {
         final Drivers.Connection connection =
             new Drivers.Connection(settings, 0, Boolean.getBoolean(AeronTuning.CLIENT_INVOKER));
-        final boolean isSharing = Boolean.getBoolean(AeronTuning.SHARED_STREAMS);
+        final String udp = "aeron:udp?term-length=" + SHORT_TERM_LENGTH + "|mtu=" +
+            Math.min(Configuration.mtuLength(), FrameDescriptor.computeMaxMessageLength(SHORT_TERM_LENGTH));
         final IdleStrategy idle = Drivers.idle(AeronTuning.CLUSTER_IDLE, settings);
-        final String egress = SHORT_UDP + "|endpoint=" + host(0) + ":" + FreePorts.pick(1)[0];
+        final String egress = udp + "|endpoint=" + host(0) + ":" + FreePorts.pick(1)[0];
         return new ManyClients(count, number -> new Client(connection, false, new AeronCluster.Context()
             .idleStrategy(idle)
-            .ingressChannel(SHORT_UDP)
+            .ingressChannel(udp)
             .ingressEndpoints(ingressEndpoints(settings))
-            .isIngressExclusive(!isSharing)
+            .isIngressExclusive(!Boolean.getBoolean(AeronTuning.SHARED_INGRESS))
             .egressChannel(egress)
-            .egressStreamId(FIRST_STREAM + (isSharing ? 0 : number))), connection, idle);
+            .egressStreamId(FIRST_STREAM + (Boolean.getBoolean(AeronTuning.SHARED_EGRESS) ? 0 : number))),
+            connection, idle);
     }
 
     private String ingressEndpoints(final ClusterSettings settings)

@@ -28,8 +28,9 @@ record AeronTuning(int cpus, int receiveLength, int sendLength)
     static final String ARCHIVE_THREADING = "aeron.archive.threading.mode";
     /** The benchmark's own property: whether the thread of the load also runs its client's media driver. */
     static final String CLIENT_INVOKER = "aeron.bench.client.invoker";
-    /** The benchmark's own property: whether many clients share two streams, so that one can hold up all. */
-    static final String SHARED_STREAMS = "aeron.bench.client.shared.streams";
+    /** The benchmark's own properties: whether many clients share a stream, so that one of them can hold up all. */
+    static final String SHARED_INGRESS = "aeron.bench.client.shared.ingress";
+    static final String SHARED_EGRESS = "aeron.bench.client.shared.egress";
     static final int SOCKET_LENGTH = 4 * 1024 * 1024;
 
     /** The short terms of the control streams allow no more. */
@@ -76,6 +77,8 @@ record AeronTuning(int cpus, int receiveLength, int sendLength)
         putThreads(properties);
         putTimeouts(properties);
         properties.put("aeron.cluster.max.sessions", Integer.toString(Callers.MAX_CLIENTS + 1));
+        properties.put(SHARED_INGRESS, "false");
+        properties.put(SHARED_EGRESS, "false");
         properties.put("agrona.disable.bounds.checks", "true");
         chosen.stream().filter(AeronTuning::isForAeron).map(flag -> flag.substring(2).split("=", 2))
             .forEach(parts -> properties.put(parts[0], parts.length > 1 ? parts[1] : ""));

@@ -1,6 +1,7 @@
 package io.ukehi.benchmarks.cluster;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.ukehi.internal.cli.load.LoadGenerator;
 import io.ukehi.internal.cli.load.LoadObserver;
@@ -55,7 +56,10 @@ final class SideMain
             {
                 if (clientCount > 0)
                 {
+                    final long startNs = System.nanoTime();
                     cluster.connectMany(clientCount);
+                    System.out.printf(Locale.ROOT, "%d clients have connected one after the other in %,d ms%n",
+                        clientCount, NANOSECONDS.toMillis(System.nanoTime() - startNs));
                 }
                 serve(cluster, settings, () -> system.deleteOldLog(settings));
             }
