@@ -56,6 +56,7 @@
         <spring-boot-4.version>4.0.0</spring-boot-4.version>
         <assertj.version>3.27.7</assertj.version>
         <jsr305.version>3.0.2</jsr305.version>
+        <commons-io.version>2.22.0</commons-io.version>
         <picocli.version>4.7.7</picocli.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
         <json.version>20261213</json.version>
@@ -107,6 +108,7 @@
             <dependency><groupId>io.aeron</groupId><artifactId>aeron-client</artifactId><version>${aeron.version}</version></dependency>
             <dependency><groupId>io.aeron</groupId><artifactId>aeron-driver</artifactId><version>${aeron.version}</version></dependency>
             <dependency><groupId>io.aeron</groupId><artifactId>aeron-cluster</artifactId><version>${aeron-cluster.version}</version></dependency>
+            <dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId><version>${commons-io.version}</version></dependency>
             <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
             <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
             <dependency><groupId>org.json</groupId><artifactId>json</artifactId><version>${json.version}</version></dependency>

@@ -24,6 +24,7 @@
 
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-codecs</artifactId></dependency>
         <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId></dependency>
+        <dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId></dependency>
         <dependency><groupId>io.aeron</groupId><artifactId>aeron-client</artifactId></dependency>
         <dependency><groupId>io.aeron</groupId><artifactId>aeron-driver</artifactId></dependency>
         <!-- Only the module "tools" uses these, so they do not reach programs that embed a node or a client. -->

@@ -8,6 +8,7 @@ module io.ukehi
     requires java.management;
     requires jdk.httpserver;
     requires jdk.management;
+    requires org.apache.commons.io;
     requires static HdrHistogram;
     requires static info.picocli;
     requires static io.aeron.archive;

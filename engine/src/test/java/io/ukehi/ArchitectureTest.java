@@ -57,7 +57,7 @@ class ArchitectureTest
 {
     private static final String BASE = "io.ukehi";
 
-    /** Every package may use these. They use nothing but the JDK, Agrona and each other. */
+    /** Every package may use these. They use nothing but the JDK, Agrona, Commons IO and each other. */
     private static final List<String> BASICS = List.of(
         "internal.assertion", "internal.bounded", "internal.checksum", "internal.os", "internal.settings",
         "internal.observe", "internal.protocol");
@@ -261,12 +261,15 @@ class ArchitectureTest
     }
 
     @Test
-    void shouldUseOnlyTheJdkAndAgronaWhenAClassIsForAllPackages()
+    void shouldUseFewLibrariesWhenAClassIsForAllPackages()
     {
         final String[] basics = BASICS.stream().map(ArchitectureTest::packageOf).toArray(String[]::new);
         classes().that().resideInAnyPackage(basics)
             .should().onlyDependOnClassesThat(
-                resideInAnyPackage(basics).or(resideInAnyPackage("java..", "org.agrona..")))
+                resideInAnyPackage(basics).or(resideInAnyPackage("java..", "org.agrona..", "org.apache.commons.io..")))
+            .check(ENGINE);
+        noClasses().that().doNotHaveFullyQualifiedName("io.ukehi.internal.os.TextFile")
+            .should().dependOnClassesThat().resideInAPackage("org.apache.commons..")
             .check(ENGINE);
     }
 

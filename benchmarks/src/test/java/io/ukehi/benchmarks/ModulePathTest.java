@@ -7,6 +7,7 @@ import io.ukehi.internal.os.FreePorts;
 import io.ukehi.internal.os.Jvm;
 import io.ukehi.node.UkehiNode;
 import org.agrona.DirectBuffer;
+import org.apache.commons.io.ByteOrderMark;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -77,7 +78,7 @@ class ModulePathTest
     {
         final List<String> places = new ArrayList<>();
         for (final Class<?> type : List.of(
-            UkehiNode.class, NodeRole.class, DirectBuffer.class, Aeron.class, MediaDriver.class))
+            UkehiNode.class, NodeRole.class, DirectBuffer.class, Aeron.class, MediaDriver.class, ByteOrderMark.class))
         {
             places.add(Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI()).toString());
         }

@@ -81,10 +81,11 @@ class SettingsFileTest
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-16LE", "UTF-16BE"})
-    void shouldReadUtf16WithoutAMark(final String charset) throws IOException
+    void shouldNameTheFileAndTheRemedyWhenUtf16HasNoMark(final String charset) throws IOException
     {
         Files.write(file, clean.getBytes(Charset.forName(charset)));
-        assertReadAsClean();
+        final String problem = problems().getFirst();
+        assertTrue(problem.startsWith(file + ", line ") && problem.contains("is not in UTF-8: save"), problem);
     }
 
     @ParameterizedTest

@@ -1,15 +1,21 @@
 package io.ukehi.internal.os;
 
+import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
+import java.nio.charset.CodingErrorAction;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
+import org.apache.commons.io.ByteOrderMark;
+import org.apache.commons.io.input.BOMInputStream;
 
 /**
- * Reads a text file that a person gives us, as editors and shells save it: in UTF-8, in UTF-16, or in UTF-32 with a
- * byte order mark, and with any kind of line end. Files may have been joined, so a mark may begin any line.
+ * Reads a text file that a person gives us, as editors and shells save it: in UTF-8, or in the encoding that its byte
+ * order mark names, and with any kind of line end. Files may have been joined, so a mark may begin any line.
  * <p>
  * A comment may be in any encoding, and only the caller knows what a comment is. So wrong bytes do not fail here. The
  * caller asks {@link #isReadable} about each line that it uses.
@@ -17,8 +23,7 @@ import java.nio.file.Path;
 public final class TextFile
 {
     /** For the message about a line that is not readable. */
-    public static final String NOT_UTF_8 =
-        "is not in UTF-8: save the file in that encoding, or leave out all letters but ASCII";
+    public static final String NOT_UTF_8 = "is not in UTF-8: save the file in that encoding";
 
     public static final char BYTE_ORDER_MARK = '\uFEFF';
 
@@ -44,7 +49,7 @@ public final class TextFile
             {
                 throw new IOException(file + " is longer than " + MAX_MIB + " MiB: check that it is the right file");
             }
-            return new String(bytes, charset(bytes))
+            return reader(new ByteArrayInputStream(bytes)).readAllAsString()
                 .replace("\r\n", "\n").replace('\r', '\n').replaceAll("(?m)^" + BYTE_ORDER_MARK + "+", "");
         }
     }
@@ -55,29 +60,17 @@ public final class TextFile
         return text.indexOf(REPLACEMENT) < 0 && text.indexOf(0) < 0;
     }
 
-    /** The encoding of a text, by its first four bytes. */
-    public static Charset charset(final byte[] bytes)
+    /**
+     * Decodes a stream. Wrong bytes become the character zero, which no text contains. An exception would not tell
+     * their line, because a reader decodes ahead.
+     */
+    @SuppressWarnings("deprecation") // The builder needs Commons IO 2.12, and a program may bring an older one.
+    public static BufferedReader reader(final InputStream bytes) throws IOException
     {
-        final int b0 = at(bytes, 0);
-        final int b1 = at(bytes, 1);
-        if (0xFF == b0 && 0xFE == b1)
-        {
-            return 0 == at(bytes, 2) && 0 == at(bytes, 3) ? StandardCharsets.UTF_32LE : StandardCharsets.UTF_16LE;
-        }
-        if (0 == b0 && 0 == b1 && 0xFE == at(bytes, 2))
-        {
-            return StandardCharsets.UTF_32BE;
-        }
-        if (0xFE == b0 && 0xFF == b1 || 0 == b0 && b1 > 0)
-        {
-            return StandardCharsets.UTF_16BE;
-        }
-        return b0 > 0 && 0 == b1 ? StandardCharsets.UTF_16LE : StandardCharsets.UTF_8;
-    }
-
-    /** A byte of the file; -1 after its end. */
-    private static int at(final byte[] bytes, final int index)
-    {
-        return index < bytes.length ? bytes[index] & 0xFF : -1;
+        final BOMInputStream in = new BOMInputStream(bytes, ByteOrderMark.UTF_8,
+            ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE, ByteOrderMark.UTF_32LE, ByteOrderMark.UTF_32BE);
+        final Charset charset = Charset.forName(Objects.requireNonNullElse(in.getBOMCharsetName(), "UTF-8"));
+        return new BufferedReader(new InputStreamReader(
+            in, charset.newDecoder().onMalformedInput(CodingErrorAction.REPLACE).replaceWith("\0")));
     }
 }

@@ -79,7 +79,8 @@ final class Pem
             text.contains("CERTIFICATE REQUEST-----") ? "it has only a request for one: let the CA sign that" :
             text.contains("PRIVATE KEY-----") ? "it has only a key: check that the files are not swapped" :
             !TextFile.isReadable(text) ?
-            "it is binary: convert it with \"openssl x509 -inform der\" or \"openssl pkcs12 -nokeys\"" :
+            "it is binary: convert it with \"openssl x509 -inform der\" or \"openssl pkcs12 -nokeys\". " +
+            "If it is a text, save it in UTF-8" :
             "it has no line -----BEGIN CERTIFICATE-----: if it is in Base64, decode it";
     }
 }

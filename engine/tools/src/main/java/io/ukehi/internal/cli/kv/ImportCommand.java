@@ -31,8 +31,8 @@ import picocli.CommandLine.Command;
             "\"ukehi scan --format json\" print them. Replaces values, but no locks. You may repeat it after a " +
             "failure. Exit code 4 if it is unknown whether some values are stored.",
         "Each object has \"key\" and \"value\", or \"keyBase64\" and \"valueBase64\" for bytes that are not UTF-8. " +
-            "If it has \"ttlMs\", the key expires after that many milliseconds. The input is UTF-8, UTF-16, or " +
-            "UTF-32 with a byte order mark.",
+            "If it has \"ttlMs\", the key expires after that many milliseconds. The input is UTF-8, or else UTF-16 " +
+            "or UTF-32 with a byte order mark.",
         "The command stops at the first invalid line, or at a key that holds a lock, and says how many values it " +
             "has stored. On standard error it names the fields and locks of the input that it has left out."})
 public final class ImportCommand extends ClusterCommand

@@ -3,16 +3,12 @@ package io.ukehi.internal.cli.kv;
 import io.ukehi.internal.os.TextFile;
 import io.ukehi.kv.KvCodec;
 import io.ukehi.kv.KvTransaction;
-import java.io.BufferedInputStream;
-import java.io.ByteArrayOutputStream;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
+import java.io.Reader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
@@ -44,12 +40,8 @@ final class ImportReader
     {
     }
 
-    private final InputStream in;
-    private final Charset charset;
-    private final byte[] lineFeed;
-    private final byte[] carriageReturn;
+    private final BufferedReader in;
     private JSONTokener rest = new JSONTokener("");
-    private boolean isAfterReturn;
     private long lineCount;
     /** The database of Redis from which the entries come; null until one names it. */
     private Object database;
@@ -59,12 +51,7 @@ final class ImportReader
 
     ImportReader(final InputStream input) throws IOException
     {
-        in = new BufferedInputStream(input);
-        in.mark(Integer.BYTES);
-        charset = TextFile.charset(in.readNBytes(Integer.BYTES));
-        in.reset();
-        lineFeed = "\n".getBytes(charset);
-        carriageReturn = "\r".getBytes(charset);
+        in = TextFile.reader(input);
     }
 
     /**
@@ -88,11 +75,6 @@ final class ImportReader
                 lockCount++;
             }
             return null;
-        }
-        catch (final CharacterCodingException ex)
-        {
-            throw new IllegalStateException("line " + lineCount + " is not in " + charset + ". Convert the file to " +
-                "UTF-8, for example with \"iconv -f windows-1252 -t utf-8\". If it is compressed, unpack it", ex);
         }
         catch (final JSONException | IllegalArgumentException ex)
         {
@@ -172,31 +154,22 @@ final class ImportReader
         return false;
     }
 
-    /** Null at the end. A {@code Reader} decodes ahead, so it could not tell which line has a wrong byte. */
+    /** Null at the end. */
     private JSONTokener readLine() throws IOException
     {
-        final ByteArrayOutputStream line = new ByteArrayOutputStream();
-        final byte[] unit = new byte[lineFeed.length];
-        int length;
-        while ((length = in.readNBytes(unit, 0, unit.length)) > 0)
+        final String text = in.readLine();
+        if (null == text)
         {
-            final boolean isFeed = Arrays.equals(unit, 0, length, lineFeed, 0, unit.length);
-            final boolean isEnd = isFeed && !isAfterReturn;
-            isAfterReturn = Arrays.equals(unit, 0, length, carriageReturn, 0, unit.length);
-            if (isEnd || isAfterReturn)
-            {
-                break;
-            }
-            line.write(unit, 0, isFeed ? 0 : length);
+            return null;
         }
         lineCount++;
-        final String text = charset.newDecoder().decode(ByteBuffer.wrap(line.toByteArray())).toString();
-        // The parser would take it for the end of the line.
         if (text.indexOf(0) >= 0)
         {
-            throw new JSONException("it has a zero byte. Save the whole file in one encoding");
+            throw new IllegalStateException("line " + lineCount + " is not in UTF-8, or has a zero byte. Convert the " +
+                "file to UTF-8, for example with \"iconv -f windows-1252 -t utf-8\". If it is compressed, unpack it");
         }
-        return 0 == length && text.isEmpty() ? null : new JSONTokener(text);
+        // The parser reads each character alone, and a StringReader would take a lock for each.
+        return new JSONTokener(Reader.of(text));
     }
 
     private Entry entry(final JSONObject object)
@@ -254,13 +227,25 @@ final class ImportReader
     {
         if (object.has(name + "Base64"))
         {
-            return Base64.getDecoder().decode(object.getString(name + "Base64"));
+            return Base64.getDecoder().decode(text(object, name + "Base64"));
         }
-        final String text = object.getString(name);
-        if (!StandardCharsets.UTF_8.newEncoder().canEncode(text))
+        final String text = text(object, name);
+        final byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        // A single surrogate has become a question mark.
+        if (!text.equals(new String(bytes, StandardCharsets.UTF_8)))
         {
             throw new JSONException("half a character in the " + name);
         }
-        return text.getBytes(StandardCharsets.UTF_8);
+        return bytes;
+    }
+
+    private static String text(final JSONObject object, final String name)
+    {
+        if (object.opt(name) instanceof final String text)
+        {
+            return text;
+        }
+        throw new JSONException("\"" + name + "\" " +
+            (object.isNull(name) ? "is missing or null" : "is not a text in quotation marks") + CONVERT);
     }
 }

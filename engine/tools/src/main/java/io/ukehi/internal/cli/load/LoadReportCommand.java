@@ -2,8 +2,6 @@ package io.ukehi.internal.cli.load;
 
 import io.ukehi.internal.os.TextFile;
 import java.io.IOException;
-import java.io.Reader;
-import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -71,9 +69,14 @@ public final class LoadReportCommand implements Callable<Integer>
     private static List<LoadReport> read(final Path file) throws IOException
     {
         final List<LoadReport> reports = new ArrayList<>();
-        try (Reader reader = new StringReader(TextFile.read(file)))
+        final String text = TextFile.read(file);
+        try
         {
-            final JSONTokener objects = new JSONTokener(reader);
+            if (!TextFile.isReadable(text))
+            {
+                throw new IllegalArgumentException("it " + TextFile.NOT_UTF_8);
+            }
+            final JSONTokener objects = new JSONTokener(text);
             do
             {
                 reports.add(LoadReport.of(new JSONObject(objects)));
