@@ -3,7 +3,6 @@ package io.ukehi.internal.cli;
 import io.ukehi.cli.UkehiTool;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
-import io.ukehi.internal.cli.common.Arguments;
 import io.ukehi.internal.cli.common.ClusterOptions;
 import io.ukehi.internal.cli.common.ProblemPrinter;
 import io.ukehi.internal.cli.common.StandardOutput;
@@ -51,7 +50,7 @@ final class AotTraining
     public static void main(final String[] args)
     {
         StandardOutput.install();
-        final Path directory = Path.of(Arguments.asGiven(args)[0]);
+        final Path directory = Path.of(args[0]);
         final int[] ports = FreePorts.pick(2 * SIZE);
         // Properties have priority over the environment, which may name a real cluster.
         System.setProperty(NodeContext.MEMBER_ID_PROP_NAME, "1");

@@ -26,7 +26,7 @@ public final class QuickStart
     {
         StopSignal.isOwnProcess = true;
         final StandardOutput output = StandardOutput.install();
-        final int code = run(Arguments.asGiven(args));
+        final int code = run(args);
         // A server's exit code does not depend on whether its output could be written.
         final boolean isServer = args.length > 0 && ("node".equals(args[0]) || "dev".equals(args[0]));
         System.exit(isServer ? code : output.exitCode(code, ClusterOptions.EXIT_UNKNOWN));
@@ -36,6 +36,7 @@ public final class QuickStart
     {
         try
         {
+            Arguments.check(args);
             AeronVersions.check();
         }
         catch (final IllegalStateException unfit)
