@@ -1,9 +1,9 @@
 package io.ukehi.internal.cli;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.ukehi.internal.aeron.driver.FileDescriptors;
 import io.ukehi.internal.aeron.driver.NamedDirectory;
 import io.ukehi.internal.shm.DriverDirectory;
-import io.ukehi.internal.tcp.TcpLimits;
 import io.ukehi.node.NodeContext;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -13,10 +13,6 @@ import java.nio.charset.StandardCharsets;
 final class Limits
 {
     private static final long MEBIBYTE = 1 << 20;
-    /** File descriptors for the node itself, its log and its snapshots. */
-    private static final int FILES = 100;
-    private static final int FILES_PER_PEER = 7;
-    private static final int FILES_PER_CLIENT = 4;
     private static final String CLOCK = "clock";
 
     private Limits()
@@ -52,7 +48,7 @@ final class Limits
             return Finding.ok(what, "this system has no limit that a process can read");
         }
         final long limit = system.getMaxFileDescriptorCount();
-        final long needed = neededFiles(context.memberAddresses().size() - 1, context.sessionLimit());
+        final long needed = FileDescriptors.needed(context.memberAddresses().size() - 1, context.sessionLimit());
         // The node warns when its logs have a quarter of the descriptors.
         final long logMebibytes = (long)((double)limit / 4 * context.segmentLength() / MEBIBYTE);
         return limit < needed ?
@@ -60,15 +56,6 @@ final class Limits
                 " clients need " + needed + ". Raise the limit (ulimit -n, or LimitNOFILE of systemd)") :
             Finding.ok(what, "a process may have " + limit + " of them, which is enough for " + logMebibytes +
                 " MiB of log");
-    }
-
-    /** The TCP ports take a quarter of the limit, until they have all that they can use. */
-    static long neededFiles(final int peers, final int clients)
-    {
-        final long others = FILES + (long)FILES_PER_PEER * peers + (long)FILES_PER_CLIENT * clients;
-        final long withQuarter = Math.ceilDiv(others * 4, 3);
-        final long most = TcpLimits.of(Long.MAX_VALUE, Long.MAX_VALUE).descriptors(true, true);
-        return Math.clamp(withQuarter, others + TcpLimits.of(0, 0).descriptors(true, true), others + most);
     }
 
     /** Ukehi itself needs no exact clock, but those who read its log output do. */

@@ -32,7 +32,11 @@ public final class FileDescriptors
      * with default settings, and some of snapshots.
      */
     private static final int RESERVED = 40;
+    /** About as many are open when a node starts. */
+    private static final int AT_START = 60;
     private static final int PER_CLIENT = 3;
+    /** One more is reserved for clients that have gone, and for answers to refused ones. */
+    private static final int PER_SERVED_CLIENT = PER_CLIENT + 1;
     /** Least number of streams in addition to those of served clients, even with few descriptors. */
     private static final int MIN_STREAMS = 2;
     /** A peer that restarts has an old and a new stream for some seconds. */
@@ -90,10 +94,23 @@ public final class FileDescriptors
         return limit;
     }
 
-    /** A quarter of the free descriptors is reserved for clients that have gone, and for answers to refused ones. */
+    /** The limit with which a process serves so many clients. The TCP ports take a quarter, until they have enough. */
+    public static long needed(final int peers, final int clients)
+    {
+        final long others = AT_START + reserved(peers) + (long)PER_SERVED_CLIENT * clients;
+        final long leastOfTcp = TcpLimits.of(0, 0).descriptors(true, true);
+        final long mostOfTcp = TcpLimits.of(Long.MAX_VALUE, Long.MAX_VALUE).descriptors(true, true);
+        return Math.clamp(Math.ceilDiv(others * 4, 3), others + leastOfTcp, others + mostOfTcp);
+    }
+
+    private static long reserved(final int peers)
+    {
+        return RESERVED + (long)PER_PEER * peers;
+    }
+
     static int clientLimit(final long free, final int peers, final int wanted)
     {
-        return Math.clamp((free - RESERVED - (long)PER_PEER * peers) * 3 / 4 / PER_CLIENT, 1, wanted);
+        return Math.clamp((free - reserved(peers)) / PER_SERVED_CLIENT, 1, wanted);
     }
 
     /**
@@ -111,7 +128,7 @@ public final class FileDescriptors
     static int streamLimit(final long free, final int peers, final int wanted)
     {
         final int clients = clientLimit(free, peers, wanted);
-        final long refused = (free - RESERVED - (long)PER_PEER * peers - (long)PER_CLIENT * clients) / 2;
+        final long refused = (free - reserved(peers) - (long)PER_CLIENT * clients) / 2;
         return (int)Math.min(Integer.MAX_VALUE, clients + Math.max(MIN_STREAMS + STREAMS_PER_PEER * peers, refused));
     }
 

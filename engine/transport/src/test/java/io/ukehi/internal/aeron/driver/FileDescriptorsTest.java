@@ -32,6 +32,13 @@ class FileDescriptorsTest
         assertTrue(free < 100 || left >= 40, () -> "the log may open " + left + " files");
     }
 
+    @Test
+    void shouldCountTheTcpPortsAsTheManualDoes()
+    {
+        assertEquals(835, FileDescriptors.needed(2, 128));
+        assertEquals(100 + 2 * 7 + 4 * 1000 + 1208, FileDescriptors.needed(2, 1000));
+    }
+
     private static int takeAll(final FileDescriptors descriptors)
     {
         int count = 0;
