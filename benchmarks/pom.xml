@@ -16,6 +16,7 @@
         <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
         <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
         <dependency><groupId>org.json</groupId><artifactId>json</artifactId></dependency>
+        <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
         <dependency><groupId>io.aeron</groupId><artifactId>aeron-cluster</artifactId></dependency>
         <dependency><groupId>org.knowm.xchart</groupId><artifactId>xchart</artifactId></dependency>
         <!-- XChart writes SVG with it. -->

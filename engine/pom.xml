@@ -31,6 +31,7 @@
         <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><optional>true</optional></dependency>
         <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><optional>true</optional></dependency>
         <dependency><groupId>org.json</groupId><artifactId>json</artifactId><optional>true</optional></dependency>
+        <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><optional>true</optional></dependency>
         <!-- Only the module "bridge" and its command use it. A program with a service of Aeron Cluster has it already. -->
         <dependency><groupId>io.aeron</groupId><artifactId>aeron-cluster</artifactId><optional>true</optional></dependency>
 

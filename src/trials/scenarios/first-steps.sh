@@ -55,7 +55,7 @@ END
 sample() { sed -n '/^```java/,/^```$/{/^```$/q;/^```/d;p}' "source/$1"; }
 
 resolve program "$dependency"
-if printf '%s\n' program/target/dependency/* | grep -qiE 'picocli|histogram'; then
+if printf '%s\n' program/target/dependency/* | grep -qiE 'picocli|histogram|bcpkix|bcprov'; then
     bad "libraries of the command line reach the program"
 fi
 

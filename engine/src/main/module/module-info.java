@@ -14,6 +14,8 @@ module io.ukehi
     requires static io.aeron.archive;
     requires static io.aeron.cluster;
     requires static java.logging;
+    requires static org.bouncycastle.pkix;
+    requires static org.bouncycastle.provider;
     requires static org.json;
 
     exports io.ukehi.bridge;

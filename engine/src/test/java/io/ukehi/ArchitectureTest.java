@@ -191,7 +191,7 @@ class ArchitectureTest
         }
         if (libraries.contains("tls"))
         {
-            packages.addAll(List.of("javax.crypto..", "javax.net..", "javax.security.auth.."));
+            packages.addAll(List.of("javax.crypto..", "javax.net..", "javax.security.auth..", "org.bouncycastle.."));
         }
         if (libraries.contains("histogram"))
         {
@@ -270,6 +270,20 @@ class ArchitectureTest
             .check(ENGINE);
         noClasses().that().doNotHaveFullyQualifiedName("io.ukehi.internal.os.TextFile")
             .should().dependOnClassesThat().resideInAPackage("org.apache.commons..")
+            .check(ENGINE);
+    }
+
+    /** Programs that embed a node or a client do not get that library. */
+    @Test
+    void shouldNeedBouncyCastleOnlyWhenTheCommandLineIssuesCertificates()
+    {
+        final String authority = "io.ukehi.internal.security.Authority";
+        noClasses().that().doNotHaveFullyQualifiedName(authority)
+            .should().dependOnClassesThat().resideInAPackage("org.bouncycastle..")
+            .check(ENGINE);
+        noClasses().that().doNotHaveFullyQualifiedName(authority)
+            .and().resideOutsideOfPackage(packageOf("internal.cli"))
+            .should().dependOnClassesThat().haveFullyQualifiedName(authority)
             .check(ENGINE);
     }
 

@@ -18,22 +18,31 @@ import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
-import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
+import java.util.Date;
 import java.util.HexFormat;
 import java.util.List;
 import javax.security.auth.x500.X500Principal;
+import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
+import org.bouncycastle.cert.X509v3CertificateBuilder;
+import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-import static io.ukehi.internal.security.Der.BIT_STRING;
-import static io.ukehi.internal.security.Der.INTEGER;
-import static io.ukehi.internal.security.Der.OCTET_STRING;
-import static io.ukehi.internal.security.Der.SEQUENCE;
-
-/** A certificate authority in a directory. It writes X.509 (RFC 5280) with keys on the curve P-256. */
+/**
+ * A certificate authority in a directory, with keys on the curve P-256. It needs Bouncy Castle, which only the command
+ * line has.
+ */
 public final class Authority
 {
     /** Certificates begin so much earlier, since the clocks of machines differ. */
@@ -41,21 +50,7 @@ public final class Authority
     public static final String KEY_FILE = "ca.key";
 
     private static final String FIRST = "put the certificate of the CA that signs first, or put its key back";
-
-    static final String SERVER_USE = "06082b06010505070301";
-    static final String CLIENT_USE = "06082b06010505070302";
-
     private static final Duration LIFETIME = Duration.ofDays(20 * 365);
-    private static final byte[] VERSION_3 = Der.hex("a003020102");
-    private static final byte[] ECDSA_WITH_SHA256 = Der.hex("300a06082a8648ce3d040302");
-    private static final int EXTENSIONS = 0xA3;
-    // Each is the id of an extension, and the mark that it is critical.
-    private static final String BASIC_CONSTRAINTS = "0603551d130101ff";
-    private static final String KEY_USAGE = "0603551d0f0101ff";
-    private static final String EXTENDED_KEY_USAGE = "0603551d25";
-    private static final String SUBJECT_KEY_ID = "0603551d0e";
-    private static final String AUTHORITY_KEY_ID = "0603551d23";
-    private static final int KEY_ID_TAG = 0x80;
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private final String certificate;
@@ -84,9 +79,9 @@ public final class Authority
             FileOwners.confirm(Files.createDirectories(directory));
             write(keyFile, Pem.of("PRIVATE KEY", keys.getPrivate().getEncoded()), Access.PRIVATE);
             write(certificateFile, certify(name, keys.getPrivate(), name, keys, now.minus(CLOCK_SLACK),
-                now.plus(LIFETIME), extension(BASIC_CONSTRAINTS, Der.hex("30060101ff020100")),
-                extension(KEY_USAGE, Der.hex("03020204")),
-                extension(SUBJECT_KEY_ID, Der.of(OCTET_STRING, idOf(keys.getPublic())))), Access.PUBLIC);
+                now.plus(LIFETIME), Extension.create(Extension.basicConstraints, true, new BasicConstraints(0)),
+                Extension.create(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign)),
+                Extension.create(Extension.subjectKeyIdentifier, false, idOf(keys.getPublic()))), Access.PUBLIC);
         }
         else if (Files.notExists(keyFile))
         {
@@ -104,9 +99,9 @@ public final class Authority
         final X509Certificate own = trusted.getFirst();
         validity = Validity.of(own);
         subject = own.getSubjectX500Principal();
-        // The id is an octet string within another one.
-        final byte[] wrapped = own.getExtensionValue("2.5.29.14");
-        keyId = null == wrapped ? idOf(own.getPublicKey()) : Arrays.copyOfRange(wrapped, 4, wrapped.length);
+        final byte[] id = own.getExtensionValue(Extension.subjectKeyIdentifier.getId());
+        keyId = (null == id ? idOf(own.getPublicKey()) :
+            SubjectKeyIdentifier.getInstance(JcaX509ExtensionUtils.parseExtensionValue(id))).getKeyIdentifier();
         key = Der.privateKey(TextFile.read(keyFile), own.getPublicKey(), FIRST);
         if (!"EC".equals(key.getAlgorithm()) || !Credentials.arePair(key, own))
         {
@@ -169,18 +164,20 @@ public final class Authority
         throws IOException, GeneralSecurityException
     {
         issue(directory, "CN=" + holder.name() + ",OU=" + Credentials.ROLE_PREFIX + holder.role(), from, to,
-            SERVER_USE + CLIENT_USE);
+            KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth);
     }
 
-    void issue(final Path directory, final String name, final Instant from, final Instant to, final String uses)
+    void issue(
+        final Path directory, final String name, final Instant from, final Instant to, final KeyPurposeId... uses)
         throws IOException, GeneralSecurityException
     {
         final KeyPair keys = newKeys();
         final String issued = certify(subject, key, new X500Principal(name), keys, from, to,
-            extension(BASIC_CONSTRAINTS, Der.of(SEQUENCE)), extension(KEY_USAGE, Der.hex("03020780")),
-            extension(EXTENDED_KEY_USAGE, Der.of(SEQUENCE, Der.hex(uses))),
-            extension(SUBJECT_KEY_ID, Der.of(OCTET_STRING, idOf(keys.getPublic()))),
-            extension(AUTHORITY_KEY_ID, Der.of(SEQUENCE, Der.of(KEY_ID_TAG, keyId))));
+            Extension.create(Extension.basicConstraints, true, new BasicConstraints(false)),
+            Extension.create(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature)),
+            Extension.create(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(uses)),
+            Extension.create(Extension.subjectKeyIdentifier, false, idOf(keys.getPublic())),
+            Extension.create(Extension.authorityKeyIdentifier, false, new AuthorityKeyIdentifier(keyId)));
         FileOwners.confirm(Files.createDirectories(directory));
         write(directory.resolve(Credentials.KEY_FILE), Pem.of("PRIVATE KEY", keys.getPrivate().getEncoded()),
             Access.PRIVATE);
@@ -196,14 +193,9 @@ public final class Authority
     }
 
     /** RFC 7093, section 2, the fourth method. */
-    private static byte[] idOf(final PublicKey publicKey) throws GeneralSecurityException
+    private static SubjectKeyIdentifier idOf(final PublicKey publicKey) throws GeneralSecurityException
     {
-        return MessageDigest.getInstance("SHA-256").digest(publicKey.getEncoded());
-    }
-
-    private static byte[] extension(final String head, final byte[] value)
-    {
-        return Der.of(SEQUENCE, Der.hex(head), Der.of(OCTET_STRING, value));
+        return new SubjectKeyIdentifier(MessageDigest.getInstance("SHA-256").digest(publicKey.getEncoded()));
     }
 
     static String certify(
@@ -213,23 +205,24 @@ public final class Authority
         final KeyPair keys,
         final Instant from,
         final Instant to,
-        final byte[]... extensions)
-        throws GeneralSecurityException
+        final Extension... extensions)
+        throws IOException, GeneralSecurityException
     {
-        final byte[] content = Der.of(SEQUENCE,
-            VERSION_3,
-            Der.of(INTEGER, new BigInteger(126, RANDOM).setBit(126).toByteArray()),
-            ECDSA_WITH_SHA256,
-            issuer.getEncoded(),
-            Der.of(SEQUENCE, Der.time(from), Der.time(to)),
-            holder.getEncoded(),
-            keys.getPublic().getEncoded(),
-            Der.of(EXTENSIONS, Der.of(SEQUENCE, extensions)));
-        final Signature signature = Signature.getInstance("SHA256withECDSA");
-        signature.initSign(issuerKey);
-        signature.update(content);
-        return Pem.of("CERTIFICATE",
-            Der.of(SEQUENCE, content, ECDSA_WITH_SHA256, Der.of(BIT_STRING, new byte[1], signature.sign())));
+        final X509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
+            issuer, new BigInteger(126, RANDOM).setBit(126), Date.from(from), Date.from(to), holder, keys.getPublic());
+        for (final Extension extension : extensions)
+        {
+            builder.addExtension(extension);
+        }
+        try
+        {
+            return Pem.of("CERTIFICATE",
+                builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(issuerKey)).getEncoded());
+        }
+        catch (final OperatorCreationException ex)
+        {
+            throw new KeyException("the key of the CA cannot sign: " + ex.getMessage(), ex);
+        }
     }
 
     /** A running process never sees half a file. */

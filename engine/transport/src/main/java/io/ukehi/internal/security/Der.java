@@ -1,7 +1,5 @@
 package io.ukehi.internal.security;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import java.io.ByteArrayOutputStream;
 import java.security.GeneralSecurityException;
 import java.security.KeyException;
@@ -10,25 +8,17 @@ import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
-import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
 import java.util.Base64;
-import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The little of DER (X.690) and PEM (RFC 7468) that the JDK does not offer. */
+/** Reads private keys. The JDK takes only PKCS #8, so an older form is wrapped in that, with a little DER (X.690). */
 final class Der
 {
-    static final int INTEGER = 0x02;
-    static final int BIT_STRING = 0x03;
-    static final int OCTET_STRING = 0x04;
-    static final int SEQUENCE = 0x30;
-
-    private static final int UTC_TIME = 0x17;
-    private static final int GENERALIZED_TIME = 0x18;
+    private static final int INTEGER = 0x02;
+    private static final int OCTET_STRING = 0x04;
+    private static final int SEQUENCE = 0x30;
     private static final Pattern KEY =
         Pattern.compile("-----BEGIN (RSA |EC )?PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END ");
 
@@ -37,7 +27,7 @@ final class Der
     }
 
     /** A value of less than 64 KiB: its tag, its length, and its parts. */
-    static byte[] of(final int tag, final byte[]... parts)
+    private static byte[] of(final int tag, final byte[]... parts)
     {
         final int length = Arrays.stream(parts).mapToInt(part -> part.length).sum();
         final ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -54,20 +44,6 @@ final class Der
         out.write(length);
         Arrays.stream(parts).forEach(out::writeBytes);
         return out.toByteArray();
-    }
-
-    static byte[] hex(final String digits)
-    {
-        return HexFormat.of().parseHex(digits);
-    }
-
-    /** RFC 5280, 4.1.2.5: years before 2050 have two digits. */
-    static byte[] time(final Instant time)
-    {
-        final boolean isShort = time.atOffset(ZoneOffset.UTC).getYear() < 2050;
-        return of(isShort ? UTC_TIME : GENERALIZED_TIME, DateTimeFormatter
-            .ofPattern((isShort ? "uu" : "uuuu") + "MMddHHmmss'Z'").withZone(ZoneOffset.UTC).format(time)
-            .getBytes(US_ASCII));
     }
 
     /** Reads a key as PKCS #8, or in the older forms for RSA and EC that OpenSSL and cert-manager write. */

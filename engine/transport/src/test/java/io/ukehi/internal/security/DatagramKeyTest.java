@@ -25,7 +25,8 @@ import org.junit.jupiter.api.Test;
 @Tag("compute")
 class DatagramKeyTest
 {
-    private static final byte[] SECRET = Der.hex("000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f");
+    private static final byte[] SECRET =
+        HexFormat.of().parseHex("000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f");
     private static final byte[] FRAMES = "Ukehi".getBytes(StandardCharsets.US_ASCII);
     private static final int LENGTH = FRAMES.length + DatagramKey.OVERHEAD;
 

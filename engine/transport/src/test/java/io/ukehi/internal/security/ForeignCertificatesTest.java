@@ -13,6 +13,8 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import javax.security.auth.x500.X500Principal;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.Extension;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,8 +30,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /** Security directories as other tools and people make them. */
 class ForeignCertificatesTest
 {
-    /** The extension "basic constraints" of a CA. */
-    private static final byte[] IS_CA = Der.hex("300f0603551d130101ff040530030101ff");
     private static final Instant NOW = Instant.now().truncatedTo(ChronoUnit.SECONDS);
 
     private record Issued(X500Principal name, KeyPair keys, String pem)
@@ -55,12 +55,13 @@ class ForeignCertificatesTest
 
     /** @param issuer null for a root. */
     private static Issued issue(final String name, final KeyPair keys, final Issued issuer, final int days)
-        throws GeneralSecurityException
+        throws GeneralSecurityException, IOException
     {
         final X500Principal holder = new X500Principal(name);
         final Issued signer = null == issuer ? new Issued(holder, keys, "") : issuer;
         return new Issued(holder, keys, Authority.certify(signer.name, signer.keys.getPrivate(), holder, keys,
-            NOW.minus(Duration.ofDays(400)), NOW.plus(Duration.ofDays(days)), IS_CA));
+            NOW.minus(Duration.ofDays(400)), NOW.plus(Duration.ofDays(days)),
+            Extension.create(Extension.basicConstraints, true, new BasicConstraints(true))));
     }
 
     private void put(final String chain, final String key, final String authorities) throws IOException

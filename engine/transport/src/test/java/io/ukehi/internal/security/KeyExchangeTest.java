@@ -40,6 +40,7 @@ import java.util.stream.IntStream;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.agrona.CloseHelper;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -52,7 +53,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Who gets keys from a member's port on loopback, and what both sides say if not. */
 class KeyExchangeTest
 {
-    private static final String BOTH = Authority.SERVER_USE + Authority.CLIENT_USE;
+    private static final KeyPurposeId[] BOTH = {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth};
     /** A complete record of TLS, with only the header of a ClientHello in it. */
     private static final byte[] START_OF_HELLO = {22, 3, 3, 0, 4, 1, 0, 1, 0};
 
@@ -161,7 +162,8 @@ class KeyExchangeTest
         throws Exception
     {
         pki.authority.issue(pki.of("odd"), name, Instant.now().plus(Duration.ofDays(fromDay)),
-            Instant.now().plus(Duration.ofDays(toDay)), isForClients ? BOTH : Authority.SERVER_USE);
+            Instant.now().plus(Duration.ofDays(toDay)),
+            isForClients ? BOTH : new KeyPurposeId[]{KeyPurposeId.id_kp_serverAuth});
         assertThrows(IllegalArgumentException.class, () -> Credentials.load(pki.of("odd"), true));
         useUnchecked(pki.of("odd"));
         assertThrows(Exception.class, () -> ask(client));
