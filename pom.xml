@@ -56,9 +56,11 @@
         <spring-boot-4.version>4.0.0</spring-boot-4.version>
         <assertj.version>3.27.7</assertj.version>
         <jsr305.version>3.0.2</jsr305.version>
+        <commons-io.version>2.22.0</commons-io.version>
         <picocli.version>4.7.7</picocli.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
         <json.version>20261213</json.version>
+        <bouncycastle.version>1.87</bouncycastle.version>
         <xchart.version>4.0.4</xchart.version>
         <jraft.version>1.4.1</jraft.version>
         <ratis.version>3.3.0</ratis.version>
@@ -107,9 +109,11 @@
             <dependency><groupId>io.aeron</groupId><artifactId>aeron-client</artifactId><version>${aeron.version}</version></dependency>
             <dependency><groupId>io.aeron</groupId><artifactId>aeron-driver</artifactId><version>${aeron.version}</version></dependency>
             <dependency><groupId>io.aeron</groupId><artifactId>aeron-cluster</artifactId><version>${aeron-cluster.version}</version></dependency>
+            <dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId><version>${commons-io.version}</version></dependency>
             <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
             <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
             <dependency><groupId>org.json</groupId><artifactId>json</artifactId><version>${json.version}</version></dependency>
+            <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
             <dependency><groupId>org.knowm.xchart</groupId><artifactId>xchart</artifactId><version>${xchart.version}</version></dependency>
             <dependency><groupId>de.erichseifert.vectorgraphics2d</groupId><artifactId>VectorGraphics2D</artifactId><version>0.13</version></dependency>
             <dependency><groupId>com.alipay.sofa</groupId><artifactId>jraft-core</artifactId><version>${jraft.version}</version></dependency>

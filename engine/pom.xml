@@ -24,12 +24,14 @@
 
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-codecs</artifactId></dependency>
         <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId></dependency>
+        <dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId></dependency>
         <dependency><groupId>io.aeron</groupId><artifactId>aeron-client</artifactId></dependency>
         <dependency><groupId>io.aeron</groupId><artifactId>aeron-driver</artifactId></dependency>
         <!-- Only the module "tools" uses these, so they do not reach programs that embed a node or a client. -->
         <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><optional>true</optional></dependency>
         <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><optional>true</optional></dependency>
         <dependency><groupId>org.json</groupId><artifactId>json</artifactId><optional>true</optional></dependency>
+        <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><optional>true</optional></dependency>
         <!-- Only the module "bridge" and its command use it. A program with a service of Aeron Cluster has it already. -->
         <dependency><groupId>io.aeron</groupId><artifactId>aeron-cluster</artifactId><optional>true</optional></dependency>
 

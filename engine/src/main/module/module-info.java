@@ -8,11 +8,14 @@ module io.ukehi
     requires java.management;
     requires jdk.httpserver;
     requires jdk.management;
+    requires org.apache.commons.io;
     requires static HdrHistogram;
     requires static info.picocli;
     requires static io.aeron.archive;
     requires static io.aeron.cluster;
     requires static java.logging;
+    requires static org.bouncycastle.pkix;
+    requires static org.bouncycastle.provider;
     requires static org.json;
 
     exports io.ukehi.bridge;
