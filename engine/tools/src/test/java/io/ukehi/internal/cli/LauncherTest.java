@@ -148,6 +148,15 @@ class LauncherTest
         }
     }
 
+    /** The program fails if its JVM knows only ASCII. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void shouldChooseUtf8WhenAVariableNamesALocaleThatIsMissing() throws Exception
+    {
+        assertEnds(launch(
+            Map.of("UKEHI_NO_BUILD", "1", "JAVA_HOME", JDK, "LANG", "C.UTF-8", "LC_TIME", "xx_XX.UTF-8")));
+    }
+
     @Test
     void shouldGoOnWhenTheJarIsWrittenAnew() throws Exception
     {
