@@ -19,11 +19,15 @@ import org.agrona.MutableDirectBuffer;
  * earlier datagram.
  * <pre>
  *    0  key id    int32   below 0, so that a process without security sees an invalid frame
- *    4  1, 0      2 bytes a plain datagram has Aeron's version here, which is 0
+ *    4  parts     uint8   number of datagrams that share this seal, 1 or more; a plain datagram has 0 here
+ *    5  part      uint8   which of them this is, from 0 on
  *    6  length    uint16  of the whole datagram, since the kernel joins several
- *    8  counter   int64   1, 2, 3, ...; the nonce is four zeros and these bytes
+ *    8  counter   int64   1, 2, 3, ... for each seal; the nonce is four zeros and these bytes
  *   16  Aeron's frames, and a tag of 16 bytes: AES-256-GCM, which also authenticates the bytes before them
  * </pre>
+ * A <i>message</i> is what one seal covers. If it has several parts, the encrypted frames and their one tag continue
+ * after the header of each further part. The tag covers the first header, and the others must agree with that.
+ * <p>
  * Numbers are little-endian. Only the driver's thread seals and opens. It uses arrays, with which the JDK is up to
  * twice as fast as with direct buffers.
  */
@@ -38,12 +42,12 @@ public abstract sealed class DatagramKey
     static final long RENEWAL_BLOCKS = 1L << 33;
     static final long MAX_BLOCKS = 1L << 35;
 
-    private static final int KIND_OFFSET = 4;
+    private static final int PARTS_OFFSET = 4;
+    private static final int PART_OFFSET = 5;
     private static final int LENGTH_OFFSET = 6;
     private static final int COUNTER_OFFSET = 8;
-    private static final short SEALED = 1;
     private static final int BLOCK_LENGTH = 16;
-    private static final int TAG_BITS = 128;
+    private static final int TAG_LENGTH = OVERHEAD - HEADER_LENGTH;
 
     final int id;
     final long sinceNs = System.nanoTime();
@@ -65,18 +69,59 @@ public abstract sealed class DatagramKey
     /** Whether bytes begin like a plain datagram of Aeron. */
     public static boolean isPlain(final DirectBuffer bytes, final int offset, final int limit)
     {
-        return limit - offset > KIND_OFFSET && 0 == bytes.getByte(offset + KIND_OFFSET);
+        return limit - offset > PARTS_OFFSET && 0 == partCountAt(bytes, offset);
     }
 
     /** The length of the sealed datagram at an offset; 0 if there is none. */
     public static int lengthAt(final DirectBuffer bytes, final int offset, final int limit)
     {
-        if (limit - offset <= OVERHEAD || SEALED != bytes.getShort(offset + KIND_OFFSET, LITTLE_ENDIAN))
+        if (limit - offset <= HEADER_LENGTH || partAt(bytes, offset) >= partCountAt(bytes, offset))
         {
             return 0;
         }
         final int length = bytes.getShort(offset + LENGTH_OFFSET, LITTLE_ENDIAN) & 0xFFFF;
-        return length > OVERHEAD && length <= limit - offset ? length : 0;
+        return length > (0 == partAt(bytes, offset) ? OVERHEAD : HEADER_LENGTH) && length <= limit - offset ?
+            length : 0;
+    }
+
+    public static int partCountAt(final DirectBuffer bytes, final int offset)
+    {
+        return bytes.getByte(offset + PARTS_OFFSET) & 0xFF;
+    }
+
+    public static int partAt(final DirectBuffer bytes, final int offset)
+    {
+        return bytes.getByte(offset + PART_OFFSET) & 0xFF;
+    }
+
+    /** Whether the datagram at an offset claims to be a part of the message that begins with a header. */
+    public static boolean isSameMessage(final DirectBuffer header, final DirectBuffer bytes, final int offset)
+    {
+        return header.getLong(COUNTER_OFFSET) == bytes.getLong(offset + COUNTER_OFFSET) &&
+            idAt(header, 0) == idAt(bytes, offset) && partCountAt(header, 0) == partCountAt(bytes, offset);
+    }
+
+    /**
+     * Copies a sealed message to an offset as its datagrams, one after the other. Returns where they end.
+     *
+     * @param length of its frames.
+     */
+    public static int cut(
+        final DirectBuffer message, final int length, final MutableDirectBuffer target, final int offset)
+    {
+        final int fullLength = lengthAt(message, 0, message.capacity()) - HEADER_LENGTH;
+        int at = offset;
+        for (int part = 0, from = HEADER_LENGTH; from < length + OVERHEAD; part++, from += fullLength)
+        {
+            final int contentLength = Math.min(fullLength, length + OVERHEAD - from);
+            target.putLong(at, message.getLong(0));
+            target.putByte(at + PART_OFFSET, (byte)part);
+            target.putShort(at + LENGTH_OFFSET, (short)(HEADER_LENGTH + contentLength), LITTLE_ENDIAN);
+            target.putLong(at + COUNTER_OFFSET, message.getLong(COUNTER_OFFSET));
+            target.putBytes(at + HEADER_LENGTH, message, from, contentLength);
+            at += HEADER_LENGTH + contentLength;
+        }
+        return at;
     }
 
     /** The id of the key of the sealed datagram at an offset. */
@@ -85,11 +130,11 @@ public abstract sealed class DatagramKey
         return bytes.getInt(offset, LITTLE_ENDIAN);
     }
 
-    /** The cipher for the datagram whose header is at the beginning of an array. */
+    /** The cipher for the message whose header is at the beginning of an array. */
     final Cipher cipherFor(final int mode, final byte[] header) throws GeneralSecurityException
     {
         System.arraycopy(header, COUNTER_OFFSET, nonce, nonce.length - Long.BYTES, Long.BYTES);
-        cipher.init(mode, secret, new GCMParameterSpec(TAG_BITS, nonce));
+        cipher.init(mode, secret, new GCMParameterSpec(TAG_LENGTH * Byte.SIZE, nonce));
         cipher.updateAAD(header, 0, HEADER_LENGTH);
         return cipher;
     }
@@ -106,26 +151,30 @@ public abstract sealed class DatagramKey
         }
 
         /**
-         * Each call uses up a counter, whether the datagram is sent or not.
+         * Each call uses up a counter, whether the message is sent or not.
          *
-         * @param datagram wraps a whole array, and gets the datagram, which is {@link #OVERHEAD} longer.
+         * @param partLength of the frames that fill a datagram, at most all of them and at least a 255th.
+         * @param message    wraps a whole array, and gets what {@link #cut} takes, which is {@link #OVERHEAD} longer
+         *                   than the frames. With one part that is the datagram.
          * @return false if the key is used up, or the frames are too long.
          */
-        public boolean seal(final byte[] frames, final int length, final MutableDirectBuffer datagram)
+        public boolean seal(
+            final byte[] frames, final int length, final int partLength, final MutableDirectBuffer message)
         {
             blocks += (length + OVERHEAD) / BLOCK_LENGTH;
             if (blocks > MAX_BLOCKS || length > MAX_LENGTH - OVERHEAD)
             {
                 return false;
             }
-            datagram.putInt(0, id, LITTLE_ENDIAN);
-            datagram.putShort(KIND_OFFSET, SEALED, LITTLE_ENDIAN);
-            datagram.putShort(LENGTH_OFFSET, (short)(length + OVERHEAD), LITTLE_ENDIAN);
-            datagram.putLong(COUNTER_OFFSET, counter.incrementAndGet(), LITTLE_ENDIAN);
+            message.putInt(0, id, LITTLE_ENDIAN);
+            message.putByte(PARTS_OFFSET, (byte)Math.ceilDiv(length + TAG_LENGTH, partLength + TAG_LENGTH));
+            message.putByte(PART_OFFSET, (byte)0);
+            message.putShort(LENGTH_OFFSET, (short)(partLength + OVERHEAD), LITTLE_ENDIAN);
+            message.putLong(COUNTER_OFFSET, counter.incrementAndGet(), LITTLE_ENDIAN);
             try
             {
-                cipherFor(Cipher.ENCRYPT_MODE, datagram.byteArray())
-                    .doFinal(frames, 0, length, datagram.byteArray(), HEADER_LENGTH);
+                cipherFor(Cipher.ENCRYPT_MODE, message.byteArray())
+                    .doFinal(frames, 0, length, message.byteArray(), HEADER_LENGTH);
                 return true;
             }
             catch (final GeneralSecurityException ex)
@@ -135,7 +184,7 @@ public abstract sealed class DatagramKey
         }
     }
 
-    /** Opens what one other process sends, each datagram once. */
+    /** Opens what one other process sends, each message once. */
     public static final class Opening extends DatagramKey
     {
         /** A ring of bits as in RFC 6479. It is long because several sockets share a key, and are read in turn. */
@@ -152,7 +201,7 @@ public abstract sealed class DatagramKey
             this.sender = sender;
         }
 
-        /** Whether the datagram at an offset was opened before, or is too old to know that. */
+        /** Whether the message of the datagram at an offset was opened before, or is too old to know that. */
         public boolean isRepeated(final DirectBuffer bytes, final int offset)
         {
             final long counter = bytes.getLong(offset + COUNTER_OFFSET, LITTLE_ENDIAN);
@@ -164,20 +213,21 @@ public abstract sealed class DatagramKey
         /**
          * The window moves only if the tag is right.
          *
-         * @param datagram wraps a whole array, with a datagram at its beginning.
-         * @param frames   gets its content, which must not be used unless the result is true.
+         * @param message wraps a whole array, with a message of this length at its beginning.
+         * @param frames  gets its content at the offset, which must not be used unless the result is true.
          * @return false if it is forged, damaged or repeated.
          */
-        public boolean open(final DirectBuffer datagram, final int length, final byte[] frames, final long nowNs)
+        public boolean open(
+            final DirectBuffer message, final int length, final byte[] frames, final int offset, final long nowNs)
         {
-            if (isRepeated(datagram, 0))
+            if (isRepeated(message, 0))
             {
                 return false;
             }
             try
             {
-                cipherFor(Cipher.DECRYPT_MODE, datagram.byteArray())
-                    .doFinal(datagram.byteArray(), HEADER_LENGTH, length - HEADER_LENGTH, frames, 0);
+                cipherFor(Cipher.DECRYPT_MODE, message.byteArray())
+                    .doFinal(message.byteArray(), HEADER_LENGTH, length - HEADER_LENGTH, frames, offset);
             }
             catch (final AEADBadTagException ignore)
             {
@@ -188,7 +238,7 @@ public abstract sealed class DatagramKey
             {
                 throw new IllegalStateException("AES-GCM has failed", ex);
             }
-            mark(datagram.getLong(COUNTER_OFFSET, LITTLE_ENDIAN));
+            mark(message.getLong(COUNTER_OFFSET, LITTLE_ENDIAN));
             blocks += length / BLOCK_LENGTH;
             usedNs = nowNs;
             return true;

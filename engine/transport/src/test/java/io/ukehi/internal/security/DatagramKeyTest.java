@@ -39,13 +39,13 @@ class DatagramKeyTest
     private UnsafeBuffer seal()
     {
         final UnsafeBuffer datagram = new UnsafeBuffer(new byte[LENGTH]);
-        assertTrue(sealing.seal(FRAMES, FRAMES.length, datagram));
+        assertTrue(sealing.seal(FRAMES, FRAMES.length, FRAMES.length, datagram));
         return datagram;
     }
 
     private boolean open(final UnsafeBuffer datagram)
     {
-        return opening.open(datagram, LENGTH, new byte[LENGTH], 0);
+        return opening.open(datagram, LENGTH, new byte[LENGTH], 0, 0);
     }
 
     /** The bytes in the manual are from OpenSSL. */
@@ -102,6 +102,6 @@ class DatagramKeyTest
     {
         sealing.blocks = DatagramKey.MAX_BLOCKS - 2;
         seal();
-        assertFalse(sealing.seal(FRAMES, FRAMES.length, new UnsafeBuffer(new byte[LENGTH])));
+        assertFalse(sealing.seal(FRAMES, FRAMES.length, FRAMES.length, new UnsafeBuffer(new byte[LENGTH])));
     }
 }

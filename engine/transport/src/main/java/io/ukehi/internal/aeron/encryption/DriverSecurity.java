@@ -41,7 +41,7 @@ import org.agrona.collections.Long2LongHashMap;
  *   the MTU                    is shorter by what sealing adds, so that no datagram gets longer
  *   flow control               is wrapped for answers to clients ({@link AnswerStream}), and never replaced
  *   sockets for sending        seal each datagram, and open status messages and NAKs ({@link SealedSends})
- *   batches of datagrams       wait in buffers of their own, and not in the term buffer ({@link AnswerBatches})
+ *   batches of datagrams       share one seal on a path without loss, and are lost together ({@link PartJoiner})
  *   sockets for receiving      open each datagram, and check who owns its stream ({@link SealedReceives})
  *   channels                   have one endpoint and no control address
  *   the driver's directory     is closed to other users

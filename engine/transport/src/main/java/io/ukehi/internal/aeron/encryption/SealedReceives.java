@@ -84,7 +84,7 @@ public final class SealedReceives
         {
             return socket.applyAsInt(plain);
         }
-        return null == owner || !sealer.seal(owner.partner, plain, sealer.single, 0) ||
-            socket.applyAsInt(sealer.single) > 0 ? length : 0;
+        return null == owner || !sealer.seal(owner.partner, plain) || socket.applyAsInt(sealer.outgoing) > 0 ?
+            length : 0;
     }
 }

@@ -11,34 +11,40 @@ import io.ukehi.internal.aeron.stream.StreamKey;
 import io.ukehi.internal.security.DatagramKey;
 import io.ukehi.internal.security.KeyLink;
 import io.ukehi.internal.security.Partner;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.function.ToIntFunction;
-import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The security of a socket for sending. A stream that answers a client is sealed for the process that has asked, and
- * any other one for the member at the socket's address. Driver's thread.
+ * any other one for the member at the socket's address.
+ * <p>
+ * The JDK takes about as long to begin and end a seal as to encrypt a full datagram, and makes 900 bytes of garbage
+ * each time. So datagrams that are sent together share one seal. But then the loss of one loses them all, so they do
+ * that only on a path that has long lost nothing. What is sent again therefore never depends on another datagram.
+ * <p>
+ * Driver's thread.
  */
 public final class SealedSends
 {
+    /** So many datagrams of batches are sealed one by one at first, and after each request for retransmission. */
+    public static final int TRIAL_COUNT = 32 * 1024;
+
     final KeyLink member;
     private final DriverSecurity security;
     private final Sealer sealer;
     private final KeyLink self;
     private final ToIntFunction<ByteBuffer> socket;
     private final UnsafeBuffer frame = new UnsafeBuffer(0, 0);
-    /**
-     * Sealed datagrams for a member wait here one after the other, to be sent together. Null until one is long enough
-     * for that. Those for a client wait in one of the {@link AnswerBatches}.
-     */
-    private ByteBuffer ownBatch;
-    /** Null unless it has asked for one of those. */
-    private GatheringSocket borrower;
-    private int batchEnd;
+    private InetSocketAddress to;
+    private long nowNs;
+    private int trialCount = TRIAL_COUNT;
+    /** For the stream that {@link #isPlain} was last asked about; null if it has no key. */
+    private Partner receiver;
 
-    /** @param socket sends a datagram, or lets it wait. Returns 0 if it has done neither. */
+    /** @param socket sends a datagram at once. Returns 0 if it has not. */
     public SealedSends(final DriverSecurity security, final UdpChannel channel, final ToIntFunction<ByteBuffer> socket)
     {
         DriverSecurity.check(channel);
@@ -52,13 +58,35 @@ public final class SealedSends
     /**
      * Without a key a datagram counts as sent and lost. Aeron repeats it.
      *
-     * @param gathering the socket, if datagrams may wait in it; otherwise null.
+     * @param gathering made with {@link #sealing}, if datagrams may wait; otherwise null.
      * @return the plain length, or 0 if the datagram must be sent again.
      */
     public int send(
-        final ByteBuffer plain, final InetSocketAddress to, final GatheringSocket gathering, final long nowNs)
+        final ByteBuffer plain, final InetSocketAddress address, final GatheringSocket gathering, final long timeNs)
     {
+        to = address;
+        nowNs = timeNs;
+        if (null != gathering)
+        {
+            return gathering.send(plain);
+        }
         final int length = plain.remaining();
+        if (isPlain(plain))
+        {
+            return socket.applyAsInt(plain);
+        }
+        return !sealer.seal(receiver, plain) || socket.applyAsInt(sealer.outgoing) > 0 ? length : 0;
+    }
+
+    /** Returns a socket that seals what it passes to another. So datagrams wait unsealed, as without security. */
+    public GatheringSocket.Socket sealing(final GatheringSocket.Socket next)
+    {
+        return new SealingSocket(next);
+    }
+
+    /** Finds the {@link #receiver} of datagrams of one stream. Returns whether they are sent without a seal. */
+    private boolean isPlain(final ByteBuffer plain)
+    {
         frame.wrap(plain);
         final boolean isMeasurement = HeaderFlyweight.HDR_TYPE_RTTM ==
             frame.getShort(plain.position() + HeaderFlyweight.TYPE_FIELD_OFFSET, LITTLE_ENDIAN);
@@ -69,56 +97,14 @@ public final class SealedSends
         {
             link.onSend(link == self ? security.ownAddress() : to, nowNs);
         }
-        final Partner receiver = null == link ? security.keyring.partner(process) : link.partner();
-        if (null == receiver && sealer.isPlainAllowed && (link == member || Caller.PLAIN.process() == process))
-        {
-            return socket.applyAsInt(plain);
-        }
-        final int sealedLength = length + DatagramKey.OVERHEAD;
-        if (null == gathering || sealedLength < GatheringSocket.MIN_LENGTH && !gathering.isWaiting())
-        {
-            return !sealer.seal(receiver, plain, sealer.single, 0) || socket.applyAsInt(sealer.single) > 0 ? length : 0;
-        }
-        final ByteBuffer batch = batchFor(link, gathering);
-        if (null == batch)
-        {
-            return !sealer.seal(receiver, plain, sealer.single, 0) || gathering.sendNow(sealer.single) > 0 ? length : 0;
-        }
-        if (batchEnd + sealedLength > batch.capacity() && !gathering.flush())
-        {
-            return 0;
-        }
-        batchEnd = gathering.isWaiting() ? batchEnd : 0;
-        if (sealer.seal(receiver, plain, batch, batchEnd))
-        {
-            if (0 == socket.applyAsInt(batch))
-            {
-                return 0;
-            }
-            batchEnd += sealedLength;
-        }
-        return length;
-    }
-
-    /** Null if there is none now. A member has its own, so that clients cannot slow down replication. */
-    private ByteBuffer batchFor(final KeyLink link, final GatheringSocket gathering)
-    {
-        if (null == ownBatch && link == member)
-        {
-            ownBatch = ByteBuffer.allocateDirect(DatagramKey.MAX_LENGTH);
-        }
-        if (null != ownBatch)
-        {
-            return ownBatch;
-        }
-        borrower = gathering;
-        return sealer.answerBatches.lendTo(gathering);
+        receiver = null == link ? security.keyring.partner(process) : link.partner();
+        return null == receiver && sealer.isPlainAllowed && (link == member || Caller.PLAIN.process() == process);
     }
 
     /** Opens a status message or the like. Returns whether it is from the receiver of the stream that it names. */
-    public boolean open(final ByteBuffer datagram, final InetSocketAddress from, final long nowNs)
+    public boolean open(final ByteBuffer datagram, final InetSocketAddress from, final long timeNs)
     {
-        if (!sealer.open(datagram, from, false, nowNs))
+        if (!sealer.open(datagram, from, false, timeNs))
         {
             return false;
         }
@@ -138,7 +124,11 @@ public final class SealedSends
         }
         if (null != link)
         {
-            link.onHeard(nowNs);
+            link.onHeard(timeNs);
+        }
+        if (HeaderFlyweight.HDR_TYPE_NAK == frame.getShort(HeaderFlyweight.TYPE_FIELD_OFFSET, LITTLE_ENDIAN))
+        {
+            trialCount = TRIAL_COUNT;
         }
         return true;
     }
@@ -160,8 +150,74 @@ public final class SealedSends
     public void close()
     {
         member.close();
-        sealer.answerBatches.onClose(borrower);
-        BufferUtil.free(ownBatch);
-        ownBatch = null;
+    }
+
+    private final class SealingSocket implements GatheringSocket.Socket
+    {
+        private final GatheringSocket.Socket next;
+        /** Of the plain datagrams into which longer writes are split; 0 for none. */
+        private int splitLength;
+        /** Whether the next socket splits at that length, and not at that of sealed datagrams. */
+        private boolean isSplitPlain;
+
+        SealingSocket(final GatheringSocket.Socket next)
+        {
+            this.next = next;
+        }
+
+        @Override
+        public int write(final ByteBuffer plain) throws IOException
+        {
+            final int length = plain.remaining();
+            final boolean isPlain = isPlain(plain);
+            if (0 != splitLength && isSplitPlain != isPlain && !split(splitLength, isPlain))
+            {
+                throw new IOException("the socket no longer splits what is written");
+            }
+            if (isPlain)
+            {
+                return next.write(plain);
+            }
+            final int plainLength = 0 == splitLength ? length : Math.min(length, splitLength);
+            if (!sealer.seal(receiver, plain, plainLength, 0 == trialCount))
+            {
+                return length;
+            }
+            if (0 == next.write(sealer.outgoing))
+            {
+                return 0;
+            }
+            trialCount = length > plainLength ? Math.max(0, trialCount - length / plainLength) : trialCount;
+            return length;
+        }
+
+        @Override
+        public boolean split(final int length)
+        {
+            return split(length, isSplitPlain);
+        }
+
+        private boolean split(final int length, final boolean isPlain)
+        {
+            if (!next.split(0 == length || isPlain ? length : length + DatagramKey.OVERHEAD))
+            {
+                return false;
+            }
+            splitLength = length;
+            isSplitPlain = isPlain;
+            return true;
+        }
+
+        @Override
+        public void onRefused(final IOException reason)
+        {
+            next.onRefused(reason);
+        }
+
+        @Override
+        public int overhead()
+        {
+            return DatagramKey.OVERHEAD;
+        }
     }
 }

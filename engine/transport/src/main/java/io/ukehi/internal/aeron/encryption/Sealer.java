@@ -25,45 +25,66 @@ final class Sealer
     /** Of the last plain datagram that was taken. */
     final AtomicReference<InetSocketAddress> plainSender = new AtomicReference<>();
     final AtomicLong plainNs = new AtomicLong(System.nanoTime());
-    /** For a sealed datagram that is sent at once. */
-    final ByteBuffer single = ByteBuffer.allocateDirect(DatagramKey.MAX_LENGTH);
-    final AnswerBatches answerBatches;
+    /** For sealed datagrams, which never wait in it. */
+    final ByteBuffer outgoing = ByteBuffer.allocateDirect(DatagramKey.MAX_LENGTH);
     /** Of what {@link #open} has opened last; null if that came plain. */
     Partner sender;
     private final Keyring keyring;
     private final byte[] frames = new byte[DatagramKey.MAX_LENGTH];
-    private final UnsafeBuffer datagram = new UnsafeBuffer(new byte[DatagramKey.MAX_LENGTH]);
+    /** For a message that is being sealed, or that has come in one datagram. */
+    private final PartJoiner.Slot message = new PartJoiner.Slot();
+    /** Members have their own, so that clients cannot slow down replication. */
+    private final PartJoiner partsOfMembers = new PartJoiner();
+    /** Null in a client. */
+    private final PartJoiner partsOfClients;
+    private final UnsafeBuffer sealed = new UnsafeBuffer(outgoing);
     private final UnsafeBuffer received = new UnsafeBuffer(0, 0);
+    /** Of what {@link #open} has put into {@link #frames} so far. */
+    private int openedLength;
 
     Sealer(final Keyring keyring, final boolean isPlainAllowed)
     {
         this.keyring = keyring;
         this.isPlainAllowed = isPlainAllowed;
-        answerBatches = new AnswerBatches(keyring.isMember() ? AnswerBatches.COUNT_OF_MEMBER : 0);
+        partsOfClients = keyring.isMember() ? new PartJoiner() : null;
+    }
+
+    /** As the other {@code seal}, for one datagram. */
+    boolean seal(final Partner receiver, final ByteBuffer plain)
+    {
+        return seal(receiver, plain, plain.remaining(), false);
     }
 
     /**
+     * Puts sealed datagrams between the position and the limit of {@link #outgoing}, all but the last of one length.
      * Leaves the plain bytes as they are, since Aeron may send them again.
      *
-     * @param target gets the datagram at an offset, between its position and its limit.
+     * @param plainLength of each plain datagram but the last.
+     * @param isShared    whether one seal covers them all.
      * @return false if there is no key.
      */
-    boolean seal(final Partner receiver, final ByteBuffer plain, final ByteBuffer target, final int offset)
+    boolean seal(final Partner receiver, final ByteBuffer plain, final int plainLength, final boolean isShared)
     {
         final DatagramKey.Sealing key = null == receiver ? null : receiver.sealingKey();
-        final int length = plain.remaining();
-        plain.get(plain.position(), frames, 0, length);
-        if (null == key || !key.seal(frames, length, datagram))
+        final int step = isShared ? plain.remaining() : plainLength;
+        int end = 0;
+        for (int at = plain.position(); at < plain.limit(); at += step)
         {
-            return false;
+            final int length = Math.min(step, plain.limit() - at);
+            plain.get(at, frames, 0, length);
+            if (null == key || !key.seal(frames, length, Math.min(length, plainLength), message.bytes))
+            {
+                return false;
+            }
+            end = DatagramKey.cut(message.bytes, length, sealed, end);
         }
-        target.limit(offset + length + DatagramKey.OVERHEAD).position(offset)
-            .put(offset, datagram.byteArray(), 0, length + DatagramKey.OVERHEAD);
+        outgoing.limit(end).position(0);
         return true;
     }
 
     /**
-     * Replaces what one read has returned by the frames in it, without gaps. All are from one {@link #sender}.
+     * Replaces what one read has returned by the frames of the messages that it completes, without gaps. All are from
+     * one {@link #sender}.
      *
      * @param buffer        with one or several datagrams before its position.
      * @param isMembersOnly whether clients are refused.
@@ -80,7 +101,7 @@ final class Sealer
             plainNs.setRelease(nowNs);
             return true;
         }
-        int end = 0;
+        openedLength = 0;
         int at = 0;
         int forgedCount = 0;
         do
@@ -93,12 +114,7 @@ final class Sealer
                 break;
             }
             final DropReason fault = openOne(at, length, isMembersOnly, nowNs);
-            if (null == fault)
-            {
-                received.putBytes(end, frames, 0, length - DatagramKey.OVERHEAD);
-                end += length - DatagramKey.OVERHEAD;
-            }
-            else
+            if (null != fault)
             {
                 drop(fault);
                 forgedCount += DropReason.FORGED == fault ? 1 : 0;
@@ -106,10 +122,12 @@ final class Sealer
             at += length;
         }
         while (at < limit && forgedCount < MAX_FORGED);
-        buffer.position(end);
-        return end > 0;
+        received.putBytes(0, frames, 0, openedLength);
+        buffer.position(openedLength);
+        return openedLength > 0;
     }
 
+    /** Null also for a part of a message that is incomplete, because that cannot be told from a loss. */
     private DropReason openOne(final int at, final int length, final boolean isMembersOnly, final long nowNs)
     {
         final DatagramKey.Opening key = keyring.key(DatagramKey.idAt(received, at));
@@ -125,11 +143,20 @@ final class Sealer
         {
             return DropReason.REPEATED;
         }
-        received.getBytes(at, datagram.byteArray(), 0, length);
-        if (!key.open(datagram, length, frames, nowNs))
+        final PartJoiner parts = null == partsOfClients || key.sender.isMember() ? partsOfMembers : partsOfClients;
+        final PartJoiner.Slot whole = 1 == DatagramKey.partCountAt(received, at) ?
+            message.begin(received, at, length) : parts.add(received, at, length);
+        // With parts from earlier reads, the frames may be too many for the caller's buffer. They are lost then.
+        final int room = Math.min(frames.length, received.capacity()) - openedLength;
+        if (null == whole || whole.length - DatagramKey.OVERHEAD > room)
+        {
+            return null;
+        }
+        if (!key.open(whole.bytes, whole.length, frames, openedLength, nowNs))
         {
             return DropReason.FORGED;
         }
+        openedLength += whole.length - DatagramKey.OVERHEAD;
         sender = key.sender;
         return null;
     }

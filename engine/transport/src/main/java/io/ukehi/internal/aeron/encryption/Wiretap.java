@@ -102,9 +102,9 @@ public final class Wiretap implements AutoCloseable
             case NONE -> false;
         };
         datagram.flip();
-        if (isUnsealed || sealer.seal(self, datagram, datagram, 0))
+        if (isUnsealed || sealer.seal(self, datagram))
         {
-            socket.send(datagram, from.equals(sender) ? receiver : sender);
+            socket.send(isUnsealed ? datagram : sealer.outgoing, from.equals(sender) ? receiver : sender);
         }
         return true;
     }

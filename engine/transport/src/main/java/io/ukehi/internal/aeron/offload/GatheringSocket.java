@@ -36,6 +36,12 @@ public final class GatheringSocket
 
         /** Reports why a datagram could not be sent. */
         void onRefused(IOException reason);
+
+        /** The most bytes that it adds to each datagram. */
+        default int overhead()
+        {
+            return 0;
+        }
     }
 
     private final Socket socket;
@@ -82,7 +88,8 @@ public final class GatheringSocket
             }
             termBuffer = datagram;
             begin = position;
-            limit = position + Math.min(UdpOffload.MAX_LENGTH, UdpOffload.MAX_DATAGRAMS * length);
+            limit = position + length *
+                Math.clamp(UdpOffload.MAX_LENGTH / (length + socket.overhead()), 1, UdpOffload.MAX_DATAGRAMS);
             datagramLength = length;
             onWaiting.accept(this);
         }
@@ -93,18 +100,6 @@ public final class GatheringSocket
             flush();
         }
         return length;
-    }
-
-    /** As {@link #send}, for a datagram whose buffer is needed again at once. So it never waits here. */
-    public int sendNow(final ByteBuffer datagram)
-    {
-        return flush() ? Math.max(0, sendAlone(datagram)) : 0;
-    }
-
-    /** Whether datagrams wait, whose bytes must stay as they are. */
-    public boolean isWaiting()
-    {
-        return null != termBuffer;
     }
 
     private boolean isNext(final ByteBuffer datagram)

@@ -9,11 +9,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.driver.media.UdpChannel;
-import io.aeron.protocol.DataHeaderFlyweight;
+import io.aeron.protocol.HeaderFlyweight;
 import io.ukehi.internal.aeron.offload.GatheringSocket;
 import io.ukehi.internal.aeron.offload.UdpOffload;
 import io.ukehi.internal.aeron.stream.DropReason;
 import io.ukehi.internal.aeron.stream.StreamKey;
+import io.ukehi.internal.security.DatagramKey;
 import io.ukehi.internal.security.KeyLink;
 import io.ukehi.internal.security.Partner;
 import io.ukehi.internal.security.Pki;
@@ -27,11 +28,8 @@ import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Random;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.agrona.CloseHelper;
@@ -47,6 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SealerTest
 {
     private static final InetSocketAddress ANY_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    private static final int MTU = 1376;
     private static final UdpChannel CHANNEL = UdpChannel.parse("aeron:udp?endpoint=127.0.0.1:1");
 
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(UdpOffload.MAX_LENGTH);
@@ -54,14 +53,16 @@ class SealerTest
     private final Partner[] memberAt = new Partner[2];
     /** At this time no link asks for keys. */
     private final long longAgoNs = System.nanoTime() - TimeUnit.HOURS.toNanos(1);
-    private final Set<ByteBuffer> usedBuffers = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Random random = new Random(1);
+    private String certificateOfMember;
     private DriverSecurity member;
 
     @BeforeEach
     void exchangeKeys(@TempDir final Path directory) throws Exception
     {
         final Pki pki = new Pki(directory);
-        member = new DriverSecurity(pki.issue("host1", Role.MEMBER).toString(), 8, false, Throwable::printStackTrace);
+        certificateOfMember = pki.issue("host1", Role.MEMBER).toString();
+        member = new DriverSecurity(certificateOfMember, 8, false, Throwable::printStackTrace);
         member.listen(ANY_PORT, ANY_PORT);
         for (int i = 0; i < clients.length; i++)
         {
@@ -96,8 +97,31 @@ class SealerTest
 
     private static byte[] seal(final DriverSecurity from, final Partner to, final byte[] frame)
     {
-        assertTrue(from.sealer.seal(to, ByteBuffer.wrap(frame), from.sealer.single, 0));
-        return bytesOf(from.sealer.single);
+        assertTrue(from.sealer.seal(to, ByteBuffer.wrap(frame)));
+        return bytesOf(from.sealer.outgoing);
+    }
+
+    /** The datagrams of frames that share one seal. */
+    private static byte[][] parts(final DriverSecurity from, final Partner to, final byte[] frames, final int length)
+    {
+        assertTrue(from.sealer.seal(to, ByteBuffer.wrap(frames), length, true));
+        final byte[] all = bytesOf(from.sealer.outgoing);
+        final int step = length + DatagramKey.OVERHEAD;
+        return IntStream.range(0, Math.ceilDiv(all.length, step))
+            .mapToObj(i -> Arrays.copyOfRange(all, i * step, Math.min(all.length, (i + 1) * step)))
+            .toArray(byte[][]::new);
+    }
+
+    private byte[][] parts(final byte[] frames, final int length)
+    {
+        return parts(clients[0], memberAt[0], frames, length);
+    }
+
+    private byte[] randomBytes(final int length)
+    {
+        final byte[] bytes = new byte[length];
+        random.nextBytes(bytes);
+        return bytes;
     }
 
     private byte[] seal(final int client, final byte[] frame)
@@ -164,12 +188,10 @@ class SealerTest
     @Test
     void shouldDropAndCountRandomBytes()
     {
-        final Random random = new Random(1);
         final byte[] sealed = seal(0, frame(1, 64, 0));
         for (int i = 0; i < 5_000; i++)
         {
-            final byte[] bytes = new byte[random.nextInt(200)];
-            random.nextBytes(bytes);
+            final byte[] bytes = randomBytes(random.nextInt(200));
             System.arraycopy(sealed, 0, bytes, 0, Math.min(bytes.length, random.nextInt(20)));
             assertEquals(0, open(false, bytes).length);
             assertTrue(member.dropCount() > i);
@@ -177,90 +199,156 @@ class SealerTest
         assertEquals(64, open(false, sealed).length);
     }
 
-    /** A client has no buffers for answers, so it sends those one by one. */
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    @Tag("long")
-    void shouldSendAllInOrderAndRepeatNoCounterWhenTheSocketIsFull(final boolean isAnswer) throws IOException
+    @Test
+    void shouldOpenASharedSealOnceWhenItsPartsComeInAnyReads()
     {
-        final Random random = new Random(2);
-        final ByteArrayOutputStream expected = new ByteArrayOutputStream();
-        final ByteArrayOutputStream received = new ByteArrayOutputStream();
-        final GatheringSocket socket = new GatheringSocket(new GatheringSocket.Socket()
+        for (int length = 64; length < 640; length++)
         {
-            @Override
-            public int write(final ByteBuffer bytes) throws IOException
-            {
-                final int length = random.nextBoolean() ? 0 : bytes.remaining();
-                received.write(0 == length ? new byte[0] : open(false, bytesOf(bytes)));
-                return length;
-            }
+            final byte[] frames = randomBytes(length);
+            final byte[][] parts = parts(frames, 64);
+            final int cut = random.nextInt(parts.length);
+            assertEquals(0, cut > 0 ? open(false, Arrays.copyOf(parts, cut)).length : 0);
+            assertEquals(8, open(false, seal(1, new byte[8])).length, "another sender comes between");
+            assertArrayEquals(frames, open(false, Arrays.copyOfRange(parts, cut, parts.length)));
+            assertEquals(0, open(false, parts).length);
+        }
+        assertEquals(member.dropCount(DropReason.REPEATED), member.dropCount());
+    }
 
-            @Override
-            public boolean split(final int length)
+    @Test
+    @Tag("long")
+    void shouldOpenNothingOfASharedSealWhenAnyBitOfAnyPartIsWrong()
+    {
+        final byte[] frames = randomBytes(96);
+        for (int part = 0; part < 3; part++)
+        {
+            for (int bit = 0; bit < parts(frames, 32)[part].length * Byte.SIZE; bit++)
             {
-                return true;
+                final byte[][] parts = parts(frames, 32);
+                parts[part][bit / Byte.SIZE] ^= (byte)(1 << bit % Byte.SIZE);
+                for (final byte[] datagram : parts)
+                {
+                    assertEquals(0, open(false, datagram).length, "part " + part + ", bit " + bit);
+                }
             }
+        }
+        assertArrayEquals(frames, open(false, parts(frames, 32)));
+    }
 
-            @Override
-            public void onRefused(final IOException reason)
-            {
-                throw new AssertionError(reason);
-            }
-        }, waiting -> {});
-        final SealedSends sends = new SealedSends(clients[0], CHANNEL, socket::send);
-        if (isAnswer)
+    @Test
+    void shouldLoseOnlyItsMessageAndReportNoForgeryWhenAPartIsLostOrRepeated()
+    {
+        final byte[] frames = randomBytes(4 * MTU);
+        for (int i = 0; i < 4 * PartJoiner.SLOT_COUNT; i++)
         {
-            clients[0].answers.put(StreamKey.of(0, 0), memberAt[0].number);
+            final List<byte[]> lossy = new ArrayList<>(List.of(parts(frames, MTU)));
+            lossy.remove(i % 4);
+            final List<byte[]> repeating = new ArrayList<>(List.of(parts(frames, MTU)));
+            repeating.add(i % 3, repeating.get(i % 3));
+            lossy.addAll(repeating);
+            assertArrayEquals(frames, open(false, lossy.toArray(byte[][]::new)));
         }
-        else
-        {
-            awaitKeys(sends);
-        }
-        for (int i = 0; i < 3_000; i++)
-        {
-            final byte[] frame = frame(1, 0 == random.nextInt(60) ? 32 * (1 + random.nextInt(255)) : 1376, i);
-            Arrays.fill(frame, DataHeaderFlyweight.SESSION_ID_FIELD_OFFSET, 20, (byte)0);
-            expected.write(frame);
-            while (0 == sends.send(ByteBuffer.wrap(frame), member.ownAddress(), socket, longAgoNs))
-            {
-                Thread.onSpinWait();
-            }
-        }
-        await(socket::flush);
-        assertArrayEquals(expected.toByteArray(), received.toByteArray());
         assertEquals(0, member.dropCount());
     }
 
-    /** The member's socket for one receiver, which keeps the frames of each write. */
+    @Test
+    void shouldKeepThePartsOfAMemberWhenClientsBeginManyMessages()
+    {
+        final SealedSends sends = new SealedSends(member, CHANNEL, bytes -> 0);
+        awaitKeys(sends);
+        final byte[] frames = randomBytes(2 * MTU);
+        final byte[][] parts = parts(member, sends.member.partner(), frames, MTU);
+        assertEquals(0, open(true, parts[0]).length);
+        for (int i = 0; i < 2 * PartJoiner.SLOT_COUNT; i++)
+        {
+            assertEquals(0, open(false, parts(frames, MTU)[0]).length);
+        }
+        assertArrayEquals(frames, open(true, parts[1]));
+    }
+
+    @Test
+    void shouldLoseTheRestWhenAReadCompletesMoreThanItsBufferHolds()
+    {
+        final byte[] frames = randomBytes(40 * MTU);
+        final byte[][] parts = parts(frames, MTU);
+        assertEquals(0, open(false, Arrays.copyOf(parts, 39)).length);
+        assertArrayEquals(frames, open(false, parts[39], seal(0, new byte[20 * MTU])));
+    }
+
+    @Test
+    void shouldOpenNothingWhenPartsAreTogetherLongerThanAnyMessage()
+    {
+        for (final byte[] part : parts(new byte[3 * MTU], MTU))
+        {
+            assertEquals(0, open(false, ByteBuffer.wrap(Arrays.copyOf(part, 60_000)).order(ByteOrder.LITTLE_ENDIAN)
+                .putShort(6, (short)60_000).array()).length);
+        }
+    }
+
+    /** A socket that splits what is written as the kernel does, and is often full. */
     private final class Endpoint implements GatheringSocket.Socket
     {
-        private final GatheringSocket socket = new GatheringSocket(this, waiting -> {});
-        private final SealedSends sends = new SealedSends(member, CHANNEL, socket::send);
-        private final List<byte[]> writes = new ArrayList<>();
-        private final ByteArrayOutputStream expected = new ByteArrayOutputStream();
+        private final SealedSends sends;
+        private final GatheringSocket socket;
+        private final InetSocketAddress to;
+        /** The ids of its stream are 0. */
+        private final ByteBuffer term = ByteBuffer.allocate(100 * MTU);
+        private final List<byte[]> datagrams = new ArrayList<>();
+        private int splitLength;
 
-        void send(final int filler)
+        Endpoint(final DriverSecurity security, final InetSocketAddress to)
         {
-            final byte[] frame = frame(1, 1376, filler);
-            Arrays.fill(frame, DataHeaderFlyweight.SESSION_ID_FIELD_OFFSET, 20, (byte)0);
-            expected.writeBytes(frame);
-            assertEquals(frame.length, sends.send(ByteBuffer.wrap(frame), ANY_PORT, socket, longAgoNs));
+            this.to = to;
+            sends = new SealedSends(security, CHANNEL, bytes -> 0);
+            socket = new GatheringSocket(sends.sealing(this), waiting -> {});
+        }
+
+        /** Returns the datagrams of the first bytes of the term buffer. */
+        List<byte[]> send(final int length)
+        {
+            datagrams.clear();
+            for (int at = 0; at < length;)
+            {
+                at += sends.send(term.limit(Math.min(length, at + MTU)).position(at), to, socket, longAgoNs);
+            }
+            while (!socket.flush())
+            {
+                Thread.onSpinWait();
+            }
+            return datagrams;
+        }
+
+        boolean isSharing()
+        {
+            return send(2 * MTU).getFirst()[4] > 1;
+        }
+
+        void passTrial()
+        {
+            for (int count = 0; count < SealedSends.TRIAL_COUNT; count += 32)
+            {
+                assertEquals(1, send(32 * MTU).getFirst()[4], "after " + count);
+            }
+            assertTrue(isSharing());
         }
 
         @Override
         public int write(final ByteBuffer bytes)
         {
-            usedBuffers.add(bytes);
-            final int length = bytes.remaining();
-            assertTrue(clients[0].sealer.open(buffer.clear().put(bytes), ANY_PORT, true, System.nanoTime()));
-            writes.add(bytesOf(buffer.flip()));
+            final int length = random.nextInt(4) > 0 ? bytes.remaining() : 0;
+            assertTrue(length <= UdpOffload.MAX_LENGTH);
+            while (length > 0 && bytes.hasRemaining())
+            {
+                datagrams.add(new byte[0 == splitLength ? length : Math.min(splitLength, bytes.remaining())]);
+                bytes.get(datagrams.getLast());
+            }
             return length;
         }
 
         @Override
         public boolean split(final int length)
         {
+            splitLength = length;
             return true;
         }
 
@@ -271,53 +359,58 @@ class SealerTest
         }
     }
 
-    private List<Endpoint> answerClients(final int count)
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @Tag("long")
+    void shouldSendAllInOrderAndRepeatNoCounterWhenTheSocketIsFull(final boolean isSharing)
+    {
+        final Endpoint endpoint = new Endpoint(clients[0], member.ownAddress());
+        awaitKeys(endpoint.sends);
+        if (isSharing)
+        {
+            endpoint.passTrial();
+        }
+        for (int i = 0; i < 100; i++)
+        {
+            final byte[] frames = randomBytes(32 * (1 + random.nextInt(endpoint.term.capacity() / 32)));
+            endpoint.term.clear().put(frames);
+            final ByteArrayOutputStream received = new ByteArrayOutputStream();
+            for (final byte[] datagram : endpoint.send(frames.length))
+            {
+                assertTrue(datagram.length <= MTU + DatagramKey.OVERHEAD);
+                received.writeBytes(open(false, datagram));
+            }
+            assertArrayEquals(frames, received.toByteArray());
+        }
+        assertEquals(0, member.dropCount());
+    }
+
+    @Test
+    @Tag("long")
+    void shouldSealEachDatagramByItselfAgainWhenTheReceiverReportsALoss()
     {
         member.answers.put(StreamKey.of(0, 0), 1);
-        final List<Endpoint> endpoints = IntStream.range(0, count).mapToObj(i -> new Endpoint()).toList();
-        for (int i = 0; i < 3 * count; i++)
+        final Endpoint endpoint = new Endpoint(member, ANY_PORT);
+        endpoint.passTrial();
+        final byte[] request = frame(HeaderFlyweight.HDR_TYPE_NAK, 28, 0);
+        assertFalse(endpoint.sends.open(buffer.clear().put(seal(1, request)), ANY_PORT, 0));
+        assertTrue(endpoint.sends.open(
+            buffer.clear().put(seal(0, frame(HeaderFlyweight.HDR_TYPE_SM, 36, 0))), ANY_PORT, 0));
+        assertTrue(endpoint.isSharing(), "neither a status message nor another's request ends it");
+        assertTrue(endpoint.sends.open(buffer.clear().put(seal(0, request)), ANY_PORT, 0));
+        endpoint.passTrial();
+    }
+
+    @Test
+    void shouldSplitAtTheEndsOfDatagramsWhenAMemberSendsPlainOnesUntilItHasKeys()
+    {
+        try (DriverSecurity switching = new DriverSecurity(certificateOfMember, 8, true, error -> {}))
         {
-            endpoints.get(i % count).send(i);
+            final Endpoint endpoint = new Endpoint(switching, member.ownAddress());
+            assertEquals(List.of(MTU, MTU), endpoint.send(2 * MTU).stream().map(bytes -> bytes.length).toList());
+            awaitKeys(endpoint.sends);
+            assertEquals(2 * MTU, endpoint.send(2 * MTU).stream().mapToInt(bytes -> open(true, bytes).length).sum());
         }
-        return endpoints;
-    }
-
-    @Test
-    @Tag("long")
-    void shouldAnswerAnyNumberOfClientsFromAFewBuffers()
-    {
-        for (int round = 0; round < 3; round++)
-        {
-            final List<Endpoint> endpoints = answerClients(50);
-            for (final Endpoint endpoint : endpoints)
-            {
-                assertTrue(endpoint.socket.flush());
-                final ByteArrayOutputStream received = new ByteArrayOutputStream();
-                endpoint.writes.forEach(received::writeBytes);
-                assertArrayEquals(endpoint.expected.toByteArray(), received.toByteArray());
-            }
-            assertEquals(1, endpoints.getFirst().writes.size(), "the buffers of the last round are free again");
-        }
-        assertEquals(8 + 1, usedBuffers.size(), "the pool, and the buffer for single datagrams");
-    }
-
-    @Test
-    void shouldTakeABufferBackWhenItsSocketIsClosedWhileDatagramsWait()
-    {
-        answerClients(50).forEach(endpoint -> endpoint.sends.close());
-        assertTrue(answerClients(1).getFirst().socket.isWaiting());
-    }
-
-    @Tag("long")
-    @Test
-    void shouldGatherForAMemberWhenClientsHaveAllBuffers()
-    {
-        answerClients(50);
-        member.answers.clear();
-        final Endpoint peer = new Endpoint();
-        awaitKeys(peer.sends);
-        peer.send(1);
-        assertTrue(peer.socket.isWaiting());
     }
 
     /** Lets a socket's link exchange keys with the member. */

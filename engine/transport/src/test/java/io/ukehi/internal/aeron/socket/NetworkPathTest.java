@@ -20,6 +20,8 @@ import io.aeron.protocol.NakFlyweight;
 import io.aeron.protocol.SetupFlyweight;
 import io.ukehi.internal.aeron.encryption.Caller;
 import io.ukehi.internal.aeron.encryption.DriverSecurity;
+import io.ukehi.internal.aeron.encryption.SealedSends;
+import io.ukehi.internal.aeron.offload.UdpOffload;
 import io.ukehi.internal.aeron.stream.AsyncPublication;
 import io.ukehi.internal.aeron.version.AeronInternals;
 import io.ukehi.internal.os.DirectBuffers;
@@ -55,6 +57,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Two media drivers with real sockets. One thread runs both, and their time passes only with their cycles. Security
@@ -310,6 +313,29 @@ class NetworkPathTest
         }
         assertEquals(0, receiver.driver.context().systemCounters().get(SystemCounterDescriptor.INVALID_PACKETS).get());
         assertTrue(sender.driver.context().systemCounters().get(SystemCounterDescriptor.RETRANSMITS_SENT).get() > 0);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldDeliverEachMessageWhenLossesBeginAfterALongTimeWithout(final boolean isJoining) throws IOException
+    {
+        assumeTrue(UdpOffload.isAvailable(), "needs UDP offload");
+        launch(true, isJoining);
+        connect(relay.port(), MTU);
+        boolean isSharing = false;
+        while (publication.position() < 1.2 * SealedSends.TRIAL_COUNT * MTU)
+        {
+            offer(40_000);
+            sender.run();
+            final List<byte[]> sent = relay.take();
+            isSharing |= sent.stream().anyMatch(bytes -> DatagramKey.partCountAt(new UnsafeBuffer(bytes), 0) > 1);
+            relay.deliver(sent);
+            deliveryMs();
+        }
+        assertEquals(Link.PLAIN != link, isSharing);
+        assertEquals(0, sender.driver.context().systemCounters().get(SystemCounterDescriptor.RETRANSMITS_SENT).get());
+        transfer("over a link that has become bad");
     }
 
     private void transfer(final String how) throws IOException
