@@ -74,7 +74,7 @@ final class LoadedFile extends ChannelFile
                 throw new IOException("longer than any file of a log: " + length + " bytes");
             }
             final LoadedFile file = new LoadedFile(path, channel, isWritable, (int)length, pool);
-            file.shared = mapping.isShared() ? new SharedMapping(channel, (int)length) : null;
+            file.shared = mapping.isShared() ? new SharedMapping(channel, (int)length, mapping) : null;
             return file;
         }
         catch (final Throwable thrown)

@@ -1,5 +1,6 @@
 package io.ukehi.internal.storage;
 
+import io.ukehi.internal.bounded.Memory;
 import io.ukehi.internal.os.Platform;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,35 +21,40 @@ import org.agrona.concurrent.UnsafeBuffer;
  * become dirty. So a caller that writes the same bytes again must {@link #bypassOnce() bypass} the mapping.
  * <p>
  * A store into a dirty page succeeds even after the file system has shut down or become read-only. So a log without
- * fsyncs writes a batch with a system call if it has not done so for 10 ms. With fsyncs, each page causes a page fault
- * after each fsync. Without them the flusher takes these faults in advance, except in a reopened segment, and for pages
- * that the kernel has written back since.
+ * fsyncs writes a batch with a system call if it has not done so for 10 ms. With fsyncs, each unit of the page cache
+ * causes a page fault after each fsync. Without them the flusher takes these faults in advance, except in a reopened
+ * segment, and for pages that the kernel has written back since.
+ * <p>
+ * Large units make these faults few. But a store makes the next fsync write its whole unit, while Linux knows which
+ * blocks a system call has changed. So a file that is fsynced leaves ranges shorter than a unit to system calls.
  * <p>
  * One thread at a time.
  */
 final class SharedMapping implements AutoCloseable
 {
+    private final int minLength;
     private final MappedByteBuffer mapped;
     private final UnsafeBuffer pages;
     private boolean isBypassed;
 
     /** Maps the beginning of a file. A shorter file grows to this length, but takes no room for it. */
-    SharedMapping(final FileChannel channel, final int length) throws IOException
+    SharedMapping(final FileChannel channel, final int length, final Storage.Mapping mapping) throws IOException
     {
+        minLength = mapping.isUnsynced() ? 0 : StagedFile.SYNCED_UNIT_LENGTH;
         mapped = channel.map(MapMode.READ_WRITE, 0, length);
         pages = new UnsafeBuffer(mapped);
     }
 
     /**
-     * Copies a range of a buffer to the same offset in the file. If the process dies meanwhile, any part of the range
-     * may be in the file, even a part of a sector.
+     * Copies a range of a direct buffer to the same offset in the file. If the process dies meanwhile, any part of the
+     * range may be in the file, even a part of a sector.
      *
      * @return false if the caller must write the range with a system call. That call either succeeds, or tells what is
      * wrong with the disk.
      */
     boolean store(final UnsafeBuffer source, final int offset, final int length)
     {
-        if (isBypassed)
+        if (isBypassed || length < minLength)
         {
             isBypassed = false;
             return false;
@@ -91,11 +97,11 @@ final class SharedMapping implements AutoCloseable
         }
     }
 
-    /** A fault in {@link java.nio.ByteBuffer#mismatch} would crash the JVM. */
+    /** A fault in {@link java.nio.ByteBuffer#mismatch} would crash the JVM. The copy has checked the bounds. */
     private boolean isEqual(final UnsafeBuffer source, final int from, final int to)
     {
         int at = from;
-        while (at <= to - Long.BYTES && pages.getLong(at) == source.getLong(at))
+        while (at <= to - Long.BYTES && Memory.getLong(pages, at) == Memory.getLong(source, at))
         {
             at += Long.BYTES;
         }

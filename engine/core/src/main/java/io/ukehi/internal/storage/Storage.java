@@ -42,12 +42,12 @@ public interface Storage extends AutoCloseable
         STAGED_UNSYNCED,
 
         /**
-         * As {@link #STAGED}, but a write after the first page is a copy into a shared mapping of the file. A crash may
-         * leave any part of such a write, even of a sector.
+         * As {@link #STAGED}, but a long write after the first page is a copy into a shared mapping of the file. A
+         * crash may leave any part of such a write, even of a sector.
          */
         SHARED,
 
-        /** As {@link #STAGED_UNSYNCED}, with the writes of {@link #SHARED}. */
+        /** As {@link #STAGED_UNSYNCED}, with the writes of {@link #SHARED}, also short ones. */
         SHARED_UNSYNCED,
 
         /** No stores are allowed. */

@@ -29,8 +29,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SharedMappingTest
 {
     /** Long enough to hold two pages on any processor. */
-    private static final int LENGTH = 128 * 1024;
+    private static final int LENGTH = 256 * 1024;
     private static final int HALF = LENGTH / 2;
+    private static final int UNIT = StagedFile.SYNCED_UNIT_LENGTH;
 
     @TempDir
     private Path directory;
@@ -47,7 +48,8 @@ class SharedMappingTest
     void shouldReportEachFaultAndLeaveNoErrorPending(final int length) throws IOException
     {
         final UnsafeBuffer source = new UnsafeBuffer(ByteBuffer.allocateDirect(LENGTH));
-        try (FileChannel channel = open(); SharedMapping mapping = new SharedMapping(channel, LENGTH))
+        try (FileChannel channel = open();
+            SharedMapping mapping = new SharedMapping(channel, LENGTH, Storage.Mapping.SHARED_UNSYNCED))
         {
             channel.truncate(HALF);
             for (int round = 0; round < 100; round++)
@@ -76,28 +78,34 @@ class SharedMappingTest
             FileChannel channel = open())
         {
             channel.truncate(HALF);
-            file.buffer().setMemory(HALF - 100, 200, (byte)7);
-            file.write(HALF - 100, 200);
+            file.buffer().setMemory(HALF - UNIT, UNIT + 100, (byte)7);
+            file.write(HALF - UNIT, UNIT + 100);
         }
         final byte[] expected = new byte[HALF + 100];
-        Arrays.fill(expected, HALF - 100, HALF + 100, (byte)7);
+        Arrays.fill(expected, HALF - UNIT, HALF + 100, (byte)7);
         assertArrayEquals(expected, Files.readAllBytes(directory.resolve("a")));
     }
 
     /** A closed channel stands for a file system that has shut down: it fails system calls, but no store. */
     @ParameterizedTest
     @CsvSource({"SHARED, false", "SHARED, true", "SHARED_UNSYNCED, false", "SHARED_UNSYNCED, true"})
-    void shouldMakeASystemCallOnlyWhenAsked(final Storage.Mapping mapping, final boolean isReopened) throws IOException
+    void shouldMakeASystemCallOnlyWhenAskedOrAnFsyncFollowsAShortWrite(
+        final Storage.Mapping mapping, final boolean isReopened) throws IOException
     {
         try (FileStorage storage = FileStorage.open(directory); StorageFile file = file(storage, mapping, isReopened))
         {
+            final int length = mapping.isUnsynced() ? 8 : UNIT;
             ((ChannelFile)file).channel.close();
             file.buffer().putByte(PAGE_LENGTH, (byte)7);
-            file.write(PAGE_LENGTH, 8);
+            file.write(PAGE_LENGTH, length);
             assertEquals(7, Files.readAllBytes(directory.resolve("a"))[PAGE_LENGTH]);
             file.bypassMappingOnce();
-            assertThrows(StorageException.class, () -> file.write(PAGE_LENGTH, 8));
-            file.write(PAGE_LENGTH, 8);
+            assertThrows(StorageException.class, () -> file.write(PAGE_LENGTH, length));
+            file.write(PAGE_LENGTH, length);
+            if (!mapping.isUnsynced())
+            {
+                assertThrows(StorageException.class, () -> file.write(PAGE_LENGTH, UNIT - 1));
+            }
         }
     }
 
@@ -110,6 +118,7 @@ class SharedMappingTest
         {
             ((ChannelFile)file).channel.close();
             assertThrows(StorageException.class, () -> file.write(512, 512));
+            assertThrows(StorageException.class, () -> file.write(512, UNIT));
         }
     }
 
