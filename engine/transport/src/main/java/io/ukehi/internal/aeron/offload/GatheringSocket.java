@@ -102,6 +102,12 @@ public final class GatheringSocket
         return length;
     }
 
+    /** Whether datagrams wait, whose bytes must stay as they are. */
+    public boolean isWaiting()
+    {
+        return null != termBuffer;
+    }
+
     private boolean isNext(final ByteBuffer datagram)
     {
         return termBuffer == datagram && end == datagram.position() && datagram.remaining() <= datagramLength &&
@@ -128,6 +134,13 @@ public final class GatheringSocket
             }
         }
         return true;
+    }
+
+    /** Before a term buffer is unmapped: sends what waits, and loses what the socket does not take now. */
+    public void flushOrLose()
+    {
+        flush();
+        termBuffer = null;
     }
 
     private int sendTogether()

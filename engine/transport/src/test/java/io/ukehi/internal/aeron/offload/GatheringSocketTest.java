@@ -120,6 +120,21 @@ class GatheringSocketTest
     }
 
     @Test
+    void shouldNotReadATermBufferAgainWhenItEndsWhileTheSocketIsFull() throws IOException
+    {
+        send(0, LENGTH);
+        socket.flushOrLose();
+        assertEquals(List.of(LENGTH), receive(0));
+        isFull = true;
+        send(LENGTH, LENGTH);
+        assertTrue(socket.isWaiting());
+        socket.flushOrLose();
+        isFull = false;
+        assertTrue(socket.flush());
+        assertEquals(List.of(LENGTH), writes);
+    }
+
+    @Test
     void shouldSendALongMessageAtOnce() throws IOException
     {
         assertEquals(LENGTH, send(0, LENGTH));
