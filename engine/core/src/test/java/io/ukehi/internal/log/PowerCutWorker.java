@@ -105,7 +105,8 @@ final class PowerCutWorker
         final SplittableRandom random = new SplittableRandom(term);
         while (true)
         {
-            for (int i = random.nextInt(12); i >= 0; i--)
+            // With fsyncs, only a long batch is stored into a mapping.
+            for (int i = 0 == random.nextInt(32) ? 120 : random.nextInt(12); i >= 0; i--)
             {
                 final long index = log.lastIndex() + 1;
                 log.append(EntryType.COMMAND, term, index, index, block(index, Math.max(1, random.nextInt(-3, 7))));
