@@ -133,6 +133,13 @@ public final class SealedSends
         return true;
     }
 
+    /** The process that may read a datagram of data. Only those for the same one may share a seal. */
+    public long readerOf(final ByteBuffer plain)
+    {
+        frame.wrap(plain);
+        return processAt(plain.position() + DataHeaderFlyweight.SESSION_ID_FIELD_OFFSET);
+    }
+
     /** In all frames the id of the stream follows that of the session. */
     private long processAt(final int offset)
     {

@@ -23,6 +23,7 @@ final class PackedDatagram
     private ByteBuffer frames;
     private boolean isUnderstood;
     private int length;
+    private long reader;
 
     /** @param maxLength of a datagram. */
     PackedDatagram(final int maxLength)
@@ -47,14 +48,16 @@ final class PackedDatagram
             HeaderFlyweight.HDR_TYPE_DATA == datagram.get(datagram.position() + HeaderFlyweight.TYPE_FIELD_OFFSET);
     }
 
-    boolean hasRoomFor(final ByteBuffer datagram)
+    /** @param ofDatagram its reader. With security, two processes may name one address for their replies. */
+    boolean hasRoomFor(final ByteBuffer datagram, final long ofDatagram)
     {
-        return length + datagram.remaining() <= maxLength;
+        return length + datagram.remaining() <= maxLength && reader == ofDatagram;
     }
 
     /** Returns the datagram's length. */
-    int add(final ByteBuffer datagram)
+    int add(final ByteBuffer datagram, final long ofDatagram)
     {
+        reader = ofDatagram;
         final int added = datagram.remaining();
         frames.clear().put(length, datagram, datagram.position(), added);
         length += added;
