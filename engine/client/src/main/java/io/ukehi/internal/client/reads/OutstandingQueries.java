@@ -7,8 +7,8 @@ import org.agrona.collections.Long2LongHashMap;
  * Queries that have been sent and have not ended, with their deadlines. Replies come in any order, and a query without
  * a reply must not delay the others.
  * <p>
- * Correlation ids rise and deadlines never fall, so the query with the lowest id expires first. The size is fixed, so
- * nothing is allocated after construction. Owned by the thread that uses the client.
+ * Correlation ids rise and deadlines never fall, so the query with the lowest id expires first. The table allocates
+ * only when it holds more queries than ever before. Owned by the thread that uses the client.
  */
 public final class OutstandingQueries
 {
@@ -19,15 +19,14 @@ public final class OutstandingQueries
     private static final long MISSING = Long.MIN_VALUE;
 
     private final int capacity;
-    private final Long2LongHashMap deadlinesNs;
+    /** At its full size it would take 2 MiB in each client. */
+    private final Long2LongHashMap deadlinesNs = new Long2LongHashMap(MISSING);
     /** No open query has a lower correlation id. */
     private long lowest;
 
     public OutstandingQueries(final int capacity)
     {
         this.capacity = capacity;
-        // Twice the size at a load factor above a half: it is never rehashed.
-        deadlinesNs = new Long2LongHashMap(Math.max(8, capacity * 2), 0.65f, MISSING);
     }
 
     public int size()
