@@ -23,7 +23,13 @@ public record Launcher(Path script)
     /** A member that builds nothing, and gets none of this process's settings. */
     public ProcessBuilder node(final String... arguments)
     {
-        final ProcessBuilder builder = builder("node");
+        return command("node", arguments);
+    }
+
+    /** As {@link #node}, for any command. */
+    public ProcessBuilder command(final String name, final String... arguments)
+    {
+        final ProcessBuilder builder = builder(name);
         builder.command().addAll(List.of(arguments));
         builder.environment().put("UKEHI_NO_BUILD", "1");
         return builder;

@@ -17,7 +17,7 @@ import org.agrona.DirectBuffer;
  * The echo service of {@link AeronClusterSystem} on members of Ukehi. The client is Ukehi's, or that of Aeron Cluster
  * with a gateway in its process, which it reaches by UDP.
  */
-final class BridgedSystem implements EchoSystem
+public final class BridgedSystem implements EchoSystem
 {
     static final String DIRECT = "ukehi-bridged";
     static final String GATEWAY = "ukehi-gateway";
@@ -28,7 +28,7 @@ final class BridgedSystem implements EchoSystem
 
     BridgedSystem(final String title)
     {
-        ukehi = new UkehiSystem(title, UkehiSystem.Feed.PUSH);
+        ukehi = new UkehiSystem(title, Threading.NODE_THREAD, true);
     }
 
     @Override
@@ -46,11 +46,16 @@ final class BridgedSystem implements EchoSystem
     @Override
     public Member launchMember(final ClusterSettings settings, final int memberId)
     {
+        return UkehiNode.launch(ukehi.memberContext(settings, memberId).stateMachine(echo(memberId)))::close;
+    }
+
+    /** The state machine of a member. */
+    public static ServiceBridge echo(final int memberId)
+    {
         // The echo's snapshot is one number, and the benchmarks touch all term buffers in advance.
         final ClusteredServiceContainer.Context service = new ClusteredServiceContainer.Context()
             .snapshotChannel("aeron:ipc?term-length=64k");
-        return UkehiNode.launch(ukehi.memberContext(settings, memberId)
-            .stateMachine(new ServiceBridge(memberId, AeronClusterSystem.EchoService::new, service)))::close;
+        return new ServiceBridge(memberId, AeronClusterSystem.EchoService::new, service);
     }
 
     @Override

@@ -65,7 +65,7 @@ final class CheckCosts implements Callable<Integer>
             {
                 final List<UkehiNode> cluster = clusters.launch(MEMBERS,
                     context -> (hasChecks ? context : context.checkIntervalNs(0)).stateMachine(machine.get()));
-                (hasChecks ? with : without).add(load.apply(clusters.connect(cluster, null)));
+                (hasChecks ? with : without).add(load.apply(clusters.connect(cluster)));
                 checked.addAll(hasChecks ? cluster : List.of());
             }
             LocalClusters.compare("checks of " + name, without, with, TimeUnit.SECONDS.toMillis(seconds), TURN_MS);
@@ -83,7 +83,7 @@ final class CheckCosts implements Callable<Integer>
         return new ClientLoop(client)
         {
             @Override
-            long offer()
+            protected long offer()
             {
                 return client.offer(command, 0, COMMAND_LENGTH);
             }

@@ -22,7 +22,7 @@ abstract class ClientLoop extends ClosedLoop implements ReplyListener
     }
 
     @Override
-    void poll()
+    protected void poll()
     {
         client.idleStrategy().idle(client.poll(this));
     }

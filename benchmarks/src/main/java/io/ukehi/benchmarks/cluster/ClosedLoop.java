@@ -5,28 +5,33 @@ import io.ukehi.benchmarks.Turns;
 import java.util.concurrent.TimeUnit;
 
 /** A closed loop of commands. */
-abstract class ClosedLoop
+public abstract class ClosedLoop
 {
     /** The commands in flight at the highest rate. */
     static final int MANY = 4096;
 
-    long sentCount;
-    long endedCount;
+    protected long sentCount;
+    protected long endedCount;
 
     /** Offers the command that follows {@link #sentCount} others, and returns a number above 0 if it was taken. */
-    abstract long offer();
+    protected abstract long offer();
 
     /** Adds the replies to {@link #endedCount}, and idles if there are none. */
-    abstract void poll();
+    protected abstract void poll();
 
     double rate(final long turnMs)
     {
+        return rate(MANY, turnMs);
+    }
+
+    public double rate(final int inFlight, final long turnMs)
+    {
         final long startNs = System.nanoTime();
-        return run(MANY, Long.MAX_VALUE / 2, TimeUnit.MILLISECONDS.toNanos(turnMs)) * 1e9 /
+        return run(inFlight, Long.MAX_VALUE / 2, TimeUnit.MILLISECONDS.toNanos(turnMs)) * 1e9 /
             (System.nanoTime() - startNs);
     }
 
-    double p50Us(final long turnMs)
+    public double p50Us(final long turnMs)
     {
         final double[] latencies = new double[(int)turnMs * 100];
         final long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(turnMs);
@@ -42,7 +47,7 @@ abstract class ClosedLoop
     }
 
     /** Sends until a count or a time is reached, and waits for the replies. Returns the number of commands. */
-    long run(final int inFlight, final long maxCount, final long durationNs)
+    public long run(final int inFlight, final long maxCount, final long durationNs)
     {
         final long first = sentCount;
         final long endNs = System.nanoTime() + durationNs;

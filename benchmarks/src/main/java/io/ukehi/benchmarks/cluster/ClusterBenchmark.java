@@ -2,6 +2,7 @@ package io.ukehi.benchmarks.cluster;
 
 import io.ukehi.benchmarks.ApplyBenchmark;
 import io.ukehi.benchmarks.recovery.RecoveryBenchmark;
+import io.ukehi.benchmarks.survey.Survey;
 import io.ukehi.benchmarks.wallet.WalletBenchmark;
 import io.ukehi.internal.cli.load.LoadGenerator;
 import io.ukehi.internal.cli.load.LoadObserver;
@@ -36,7 +37,7 @@ import picocli.CommandLine.Spec;
     description = "Measures whole clusters on this machine: latency and rate of Ukehi and of others, side by side.",
     footer = "%n\"ukehi bench jmh\" measures single components with JMH, and has its own --help.",
     subcommands = {
-        HostMember.class, HostLoad.class, OnceCosts.class, LedgerRates.class, CheckCosts.class, RelayCosts.class,
+        HostMember.class, HostLoad.class, Survey.class, LedgerRates.class, CheckCosts.class,
         RecoveryBenchmark.class, WalletBenchmark.class, ApplyBenchmark.class, Comparison.class},
     mixinStandardHelpOptions = true,
     showDefaultValues = true)

@@ -22,7 +22,7 @@ import org.agrona.concurrent.IdleStrategy;
  * Aeron's system properties. Datagrams have 8 KiB, and windows and socket buffers 2 MiB, which were the best values
  * found for Aeron Cluster on loopback. The pages of term buffers are touched before anything is sent.
  */
-final class Drivers
+public final class Drivers
 {
     /** The property that leaves Aeron's lengths at their defaults. */
     static final String DEFAULTS = SettingList.BENCH_DEFAULTS_PROP_NAME;
@@ -69,6 +69,13 @@ final class Drivers
             parent = made;
         }
         return parent.resolve("driver").toString();
+    }
+
+    /** A driver with Aeron's defaults, which its owner's thread runs. A process can have one at a time. */
+    public static MediaDriver launchInvoked()
+    {
+        return MediaDriver.launch(new MediaDriver.Context()
+            .aeronDirectoryName(directory()).threadingMode(ThreadingMode.INVOKER).dirDeleteOnShutdown(true));
     }
 
     /**

@@ -65,7 +65,7 @@ final class LedgerRates implements Callable<Integer>
     private ClosedLoop launch(final LocalClusters clusters, final LedgerKind kind) throws IOException
     {
         final List<UkehiNode> cluster = clusters.launch(MEMBERS, context -> context.stateMachine(kind.create()));
-        return transfers(clusters.connect(cluster, null), kind, accounts);
+        return transfers(clusters.connect(cluster), kind, accounts);
     }
 
     /** Opens the accounts, and returns the load of transfers between them. */
@@ -75,7 +75,7 @@ final class LedgerRates implements Callable<Integer>
         final ClosedLoop load = new ClientLoop(client)
         {
             @Override
-            long offer()
+            protected long offer()
             {
                 return client.offer(command, 0, kind.encode(sentCount, accounts, command, 0));
             }

@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 import org.agrona.CloseHelper;
 
 /** Clusters in this process and their clients, which take turns under load and are closed together. */
-final class LocalClusters implements AutoCloseable
+public final class LocalClusters implements AutoCloseable
 {
     /** A disk's latency drifts within a second. A p50 does not depend on rare work, so its turns can be short. */
     private static final long LATENCY_TURN_MS = 50;
@@ -27,13 +27,13 @@ final class LocalClusters implements AutoCloseable
     private final Path directory;
     private final List<AutoCloseable> open = new ArrayList<>();
 
-    LocalClusters(final Path directory)
+    public LocalClusters(final Path directory)
     {
         this.directory = directory;
     }
 
     /** The settings are the defaults, except what the operator changes. It must set the state machine. */
-    List<UkehiNode> launch(final int size, final UnaryOperator<NodeContext> settings) throws IOException
+    public List<UkehiNode> launch(final int size, final UnaryOperator<NodeContext> settings) throws IOException
     {
         final Path logs = Files.createTempDirectory(directory, "ukehi-bench");
         open.add(() -> OwnDirectory.delete(logs));
@@ -51,12 +51,17 @@ final class LocalClusters implements AutoCloseable
         return nodes;
     }
 
-    UkehiClient connect(final List<UkehiNode> cluster, final String sender)
+    UkehiClient connect(final List<UkehiNode> cluster)
     {
         final UkehiClient client = UkehiClient.connect(new ClientContext().embeddedDriver(true).useDriverInvoker(true)
-            .endpoints(cluster.getFirst().context().members().replaceAll(":\\d+(:\\d+)", "$1")).sender(sender));
+            .endpoints(endpointsOf(cluster)));
         open.add(client);
         return client;
+    }
+
+    public static String endpointsOf(final List<UkehiNode> cluster)
+    {
+        return cluster.getFirst().context().members().replaceAll(":\\d+(:\\d+)", "$1");
     }
 
     /** Prints what a feature costs in rate and in latency. The duration is that of the comparison of rates. */

@@ -5,7 +5,7 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 
 /** The nodes of a benchmark log each election and snapshot, which would bury its tables. */
-final class NodeLogs
+public final class NodeLogs
 {
     /** The JDK forgets the level of a logger that nobody holds. */
     private static final Logger LOGGER = Logger.getLogger(NodeContext.class.getPackageName());
@@ -14,7 +14,7 @@ final class NodeLogs
     {
     }
 
-    static void showOnlyProblems()
+    public static void showOnlyProblems()
     {
         LOGGER.setLevel(Level.WARNING);
     }

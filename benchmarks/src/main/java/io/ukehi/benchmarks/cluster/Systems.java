@@ -2,7 +2,6 @@ package io.ukehi.benchmarks.cluster;
 
 import io.aeron.driver.ThreadingMode;
 import io.ukehi.benchmarks.cluster.AeronClusterSystem.Application;
-import io.ukehi.raft.ReadConsistency.Level;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,12 +29,6 @@ final class Systems implements Iterable<String>
         BY_NAME.put(UkehiSystem.MAPPED, name -> new UkehiSystem(name, Threading.ONE_THREAD));
         BY_NAME.put(UkehiSystem.SYSTEM_CALL, name -> new UkehiSystem(name, Threading.ONE_THREAD));
         BY_NAME.put(UkehiSystem.ARCHIVED, name -> new UkehiSystem(name, Threading.NODE_THREAD));
-        BY_NAME.put("ukehi-read-index", name -> new UkehiSystem(name, Level.LINEARIZABLE));
-        BY_NAME.put("ukehi-read-lease", name -> new UkehiSystem(name, Level.LEASE));
-        BY_NAME.put("ukehi-read-follower", name -> new UkehiSystem(name, Level.FOLLOWER));
-        BY_NAME.put("ukehi-beside-tap", name -> new UkehiSystem(name, UkehiSystem.Feed.BESIDE));
-        BY_NAME.put("ukehi-tap", name -> new UkehiSystem(name, UkehiSystem.Feed.ECHO));
-        BY_NAME.put("ukehi-push", name -> new UkehiSystem(name, UkehiSystem.Feed.PUSH));
         BY_NAME.put(BridgedSystem.DIRECT, BridgedSystem::new);
         BY_NAME.put(BridgedSystem.GATEWAY, BridgedSystem::new);
         BY_NAME.put(REFERENCE, name -> new AeronClusterSystem(List.of(), ThreadingMode.SHARED));

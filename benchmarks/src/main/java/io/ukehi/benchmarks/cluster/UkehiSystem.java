@@ -13,10 +13,8 @@ import io.ukehi.log.WriteMode;
 import io.ukehi.node.DriverMode;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;
-import io.ukehi.raft.ReadConsistency.Level;
 import io.ukehi.statemachine.ClientIdentity;
 import io.ukehi.statemachine.ClientIdentity.Role;
-import io.ukehi.tap.LogSubscriber;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
@@ -34,9 +32,9 @@ import java.util.concurrent.TimeUnit;
 /**
  * Ukehi, as an application embeds it.
  *
- * @param reads what the client's reads must see; null if it sends commands.
+ * @param isPushing whether a command has come back only when the state machine's message for it arrives.
  */
-record UkehiSystem(String title, Threading threading, Level reads, Feed feed) implements EchoSystem
+record UkehiSystem(String title, Threading threading, boolean isPushing) implements EchoSystem
 {
     /** The title of the system whose members and client have certificates. */
     static final String SECURE = "ukehi-secure";
@@ -54,42 +52,15 @@ record UkehiSystem(String title, Threading threading, Level reads, Feed feed) im
     private static final int PEER_PORT = 0;
     private static final int CLIENT_PORT = 1;
 
-    private static final long ANSWER_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
-
-    /** What the client hears beside or instead of replies. */
-    enum Feed
-    {
-        NONE,
-
-        /** There is a log subscriber. The client waits for replies as without one. */
-        BESIDE,
-
-        /** A command has come back when a log subscriber gets it. */
-        ECHO,
-
-        /** The state machine also sends each command as a message, and it has come back when that arrives. */
-        PUSH
-    }
-
     UkehiSystem(final String title, final Threading threading)
     {
-        this(title, threading, null, Feed.NONE);
-    }
-
-    UkehiSystem(final String title, final Feed feed)
-    {
-        this(title, Threading.NODE_THREAD, null, feed);
-    }
-
-    UkehiSystem(final String title, final Level reads)
-    {
-        this(title, Threading.NODE_THREAD, reads, Feed.NONE);
+        this(title, threading, false);
     }
 
     @Override
     public boolean hasStages()
     {
-        return null == reads && !needsProcesses();
+        return !needsProcesses();
     }
 
     @Override
@@ -110,13 +81,11 @@ record UkehiSystem(String title, Threading threading, Level reads, Feed feed) im
         return IPC.equals(title);
     }
 
-    /** A read needs no disk, and with a lease no other member. Shared memory needs no round trip of datagrams. */
+    /** Shared memory needs no round trip of datagrams. */
     @Override
     public double floorUs(final ClusterSettings settings, final Floor floor)
     {
-        return null == reads ?
-            EchoSystem.super.floorUs(settings, floor) - (IPC.equals(title) ? floor.roundTripUs() : 0) :
-            floor.roundTripUs() * (Level.LEASE == reads || 1 == settings.nodes() ? 1 : 2);
+        return EchoSystem.super.floorUs(settings, floor) - (IPC.equals(title) ? floor.roundTripUs() : 0);
     }
 
     /** What all members of Ukehi have in common. Each chooses its own way to wait, unless the user has chosen one. */
@@ -157,10 +126,9 @@ record UkehiSystem(String title, Threading threading, Level reads, Feed feed) im
             .driverMode(driverMode(settings))
             .aeronDirectoryName(settings.driverDirectory(memberId))
             .leaderPriority(needsFirstAsLeader() && 1 == memberId ? 1 : 0)
-            .readLease(Level.LEASE == reads)
             .useAgentInvoker(threading.isInvoked())
             .securityDirectoryName(certificate(settings, "member" + memberId, Role.MEMBER))
-            .stateMachine(new EchoStateMachine(Feed.PUSH == feed));
+            .stateMachine(new EchoStateMachine(isPushing));
     }
 
     @Override
@@ -233,19 +201,9 @@ record UkehiSystem(String title, Threading threading, Level reads, Feed feed) im
             final LoadClient load = new LoadClient(ukehi, null);
             final Client client =
                 new Client(connection, ukehi, load, null == connection && Threading.ONE_THREAD != threading);
-            if (null != reads)
-            {
-                load.read(reads);
-            }
-            if (Feed.PUSH == feed)
+            if (isPushing)
             {
                 load.receive();
-            }
-            else if (Feed.NONE != feed)
-            {
-                load.subscribe(
-                    LogSubscriber.from(context(settings, connection), LogSubscriber.NEXT), Feed.ECHO == feed);
-                load.awaitSubscriber(client, ANSWER_TIMEOUT_NS);
             }
             return client;
         }

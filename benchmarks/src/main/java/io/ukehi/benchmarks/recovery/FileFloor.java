@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Times what no start and no transfer can do without: to read bytes, or to copy them durably. */
-final class FileFloor
+public final class FileFloor
 {
     private static final int BUFFER_LENGTH = 1 << 20;
 
@@ -19,13 +19,13 @@ final class FileFloor
     }
 
     /** Returns the seconds to read so many bytes of a member's files. */
-    static double read(final Path data, final long length) throws IOException
+    public static double read(final Path data, final long length) throws IOException
     {
         return time(data, length, null);
     }
 
     /** Returns the seconds to copy so many bytes of a member's files to the same disk, with one fsync. */
-    static double copy(final Path data, final long length) throws IOException
+    public static double copy(final Path data, final long length) throws IOException
     {
         try (FileChannel target = FileChannel.open(data.resolveSibling("copy"),
             StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE))

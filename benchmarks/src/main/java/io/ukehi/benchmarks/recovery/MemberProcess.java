@@ -17,13 +17,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** A member that a launcher runs as {@code ukehi node}. It is seen only from outside, so it may be of any release. */
-final class MemberProcess implements AutoCloseable
+public final class MemberProcess implements AutoCloseable
 {
     private static final String HOST = "localhost";
     private static final long REQUEST_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
 
-    final int id;
-    final Path data;
+    public final int id;
+    public final Path data;
 
     private final Path settings;
     private final ChildProcesses processes;
@@ -35,8 +35,8 @@ final class MemberProcess implements AutoCloseable
     private MemberFiles files;
     private Usage usage = Usage.NONE;
 
-    MemberProcess(
-        final int id, final Path launcher, final Path directory, final RecoveryOptions options,
+    public MemberProcess(
+        final int id, final Path launcher, final Path directory, final String javaOptions,
         final ChildProcesses processes)
     {
         this.id = id;
@@ -47,28 +47,27 @@ final class MemberProcess implements AutoCloseable
         builder = new Launcher(launcher).node("--config", settings.toString());
         final Map<String, String> environment = builder.environment();
         environment.put("UKEHI_DATA_DIR", data.toString());
-        environment.put("UKEHI_JAVA_OPTS",
-            "-XX:MaxDirectMemorySize=" + options.directMemory() + " " + String.join(" ", options.memberOptions));
+        environment.put("UKEHI_JAVA_OPTS", javaOptions);
     }
 
-    String address()
+    public String address()
     {
         return id + "=" + HOST + ":" + peerPort + ":" + clientPort;
     }
 
-    String endpoint()
+    public String endpoint()
     {
         return id + "=" + HOST + ":" + clientPort;
     }
 
-    void configure(final String members, final boolean isJoining) throws IOException
+    public void configure(final String members, final boolean isJoining, final String... more) throws IOException
     {
         Files.write(settings, List.of(
             "ukehi.member.id=" + id, "ukehi.members=" + members, "ukehi.joining=" + isJoining,
-            "ukehi.aeron.dir=" + aeronDirectory));
+            "ukehi.aeron.dir=" + aeronDirectory, String.join("\n", more)));
     }
 
-    void start() throws IOException
+    public void start() throws IOException
     {
         // A node would wait for the heartbeat of a killed driver here, which it does not do with the default settings.
         OwnDirectory.delete(Path.of(aeronDirectory));
@@ -76,7 +75,7 @@ final class MemberProcess implements AutoCloseable
     }
 
     /** Sends SIGKILL or SIGTERM. */
-    void signal(final boolean isKill)
+    public void signal(final boolean isKill)
     {
         processes.release(id);
         if (isKill)
@@ -95,19 +94,19 @@ final class MemberProcess implements AutoCloseable
         return process.info().commandLine().orElse("").contains("-XX:AOTCache=");
     }
 
-    boolean isAlive()
+    public boolean isAlive()
     {
         return null != process && process.isAlive();
     }
 
     /** Empty if the member does not answer. */
-    JSONObject status()
+    public JSONObject status()
     {
         final String answer = get(StatusRequest.PATH);
         return null == answer ? new JSONObject() : new JSONObject(answer);
     }
 
-    boolean isReady()
+    public boolean isReady()
     {
         return null != get("/health/ready");
     }

@@ -75,7 +75,9 @@ final class StoreCluster implements AutoCloseable
 
     MemberProcess newMember()
     {
-        members.add(new MemberProcess(++lastId, launcher, directory, options, processes));
+        final String javaOptions =
+            "-XX:MaxDirectMemorySize=" + options.directMemory() + " " + String.join(" ", options.memberOptions);
+        members.add(new MemberProcess(++lastId, launcher, directory, javaOptions, processes));
         return members.getLast();
     }
 
