@@ -34,12 +34,14 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The jobs whose time depends on the size of the state. Three members run as {@code ukehi node}. Beyond the defaults
- * they have only a token, which a backup needs, and an archive, which a replay needs.
+ * they have only a token, which a backup needs, and an archive, which a replay needs. They do not rehearse.
  */
 final class StateRows implements AutoCloseable
 {
     private static final int VALUE_LENGTH = 200;
     private static final int ROW_LENGTH = 16 + VALUE_LENGTH;
+    /** A rehearsal would begin six seconds after each start, and take CPU time from the rows that happen to run. */
+    private static final String NO_REHEARSAL = "-Dukehi.warm.up=false";
     private static final String RESTORED_MEMBERS = "--members=1=localhost:9001:9101";
     /** In a line of a replay, a changed row follows this text. */
     private static final String ROWS = "\"rows\":[{\"table\":1,";
@@ -102,7 +104,7 @@ final class StateRows implements AutoCloseable
 
     private MemberProcess newMember()
     {
-        members.add(new MemberProcess(++lastId, rows.launcher.script(), rows.directory, "", processes));
+        members.add(new MemberProcess(++lastId, rows.launcher.script(), rows.directory, NO_REHEARSAL, processes));
         return members.getLast();
     }
 
@@ -120,7 +122,7 @@ final class StateRows implements AutoCloseable
         }
         // A start then loads a snapshot, and applies the log of the second import.
         cli.run("snapshot", "-e", endpoints, 1, 2, 3);
-        final int again = Math.max(Math.min(count, 1000), count / 20);
+        final int again = Math.max(Math.min(count, 1000), count / 40);
         rows.job(name("import-again", again), Floor.of(JVM, IN, COMMIT), (long)again * ROW_LENGTH, 1, () ->
         {
             overwrittenCount = again;

@@ -71,7 +71,7 @@ final class StoreRows
     private void measureCommandLine() throws Exception
     {
         final Cli cli = new Cli(rows);
-        final String endpoints = "--endpoints=" + members.endpoints;
+        final String endpoints = members.endpoints;
         for (final int length : List.of(VALUE_LENGTH, 1000 << 10))
         {
             final Shape shape = new Shape(1, length);
@@ -81,15 +81,15 @@ final class StoreRows
             rows.job("put/cli/" + shape, Floor.of(JVM, IN, COMMIT), length, () ->
             {
                 withStore(store -> store.put(key, "old"));
-                final long tookNs = cli.run("put", endpoints, key, "-");
+                final long tookNs = cli.run("put", "-e", endpoints, key, "-");
                 Load.require(value.equals(withStore(store -> store.get(key))), "the store has another value");
                 return tookNs;
             });
             rows.job("get/cli/" + shape, Floor.of(JVM, CONFIRM, OUT), length, () ->
             {
                 withStore(store -> store.put(key, value));
-                final long tookNs = cli.run("get", endpoints, key, "--raw");
-                Load.require(value.equals(cli.output()), "it has printed another value");
+                final long tookNs = cli.run("get", "-e", endpoints, key);
+                Load.require(value.equals(cli.output().strip()), "it has printed another value");
                 return tookNs;
             });
         }
@@ -108,12 +108,13 @@ final class StoreRows
     private long list(final Cli cli, final String command, final String prefix, final int count) throws Exception
     {
         final long firstIndex = fill(prefix, count, VALUE_LENGTH);
-        final String endpoints = "--endpoints=" + members.endpoints;
+        final String endpoints = members.endpoints;
         final long tookNs = switch (command)
         {
-            case "scan" -> cli.run(command, endpoints, "--limit=0", prefix);
-            case "watch" -> cli.run(command, endpoints, "--from", firstIndex, "--count", count, "--prefix", prefix);
-            default -> cli.run(command, endpoints, "--from", firstIndex, "--count", count);
+            case "scan" -> cli.run(command, "-e", endpoints, "--limit=0", prefix);
+            case "watch" ->
+                cli.run(command, "-e", endpoints, "--from", firstIndex, "--count", count, "--prefix", prefix);
+            default -> cli.run(command, "-e", endpoints, "--from", firstIndex, "--count", count);
         };
         final int[] numbers = "scan".equals(command) ? inputs.inKeyOrder(count) : IntStream.range(0, count).toArray();
         cli.checkLines(count, (i, line) ->
