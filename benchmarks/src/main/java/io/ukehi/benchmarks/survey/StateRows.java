@@ -131,6 +131,8 @@ final class StateRows implements AutoCloseable
             return tookNs;
         });
         rows.job(name("export", count), Floor.of(JVM, OUT), length, this::export);
+        rows.job("restart/node/" + count, Floor.of(JVM, READ), length, this::restart);
+        rows.job("new-member/node/" + count, Floor.of(JVM, OUT, COPY), length, this::addMember);
         rows.job(name("backup", count), Floor.of(JVM, OUT, COPY), length, () ->
         {
             final long tookNs = backUp();
@@ -141,8 +143,6 @@ final class StateRows implements AutoCloseable
         {
             backUp();
         }
-        rows.job("restart/node/" + count, Floor.of(JVM, READ), length, this::restart);
-        rows.job("new-member/node/" + count, Floor.of(JVM, OUT, COPY), length, this::addMember);
     }
 
     /** A member that stops cleanly archives its last entries. */
@@ -204,6 +204,8 @@ final class StateRows implements AutoCloseable
     private long backUp() throws IOException, InterruptedException
     {
         OwnDirectory.delete(backup);
+        // A session adds entries, so the member cannot send the snapshot of the round before.
+        UkehiClient.connect(new ClientContext().endpoints(endpoints)).close();
         return cli.run("backup", "-e", endpoints, "--token", token, backup);
     }
 
