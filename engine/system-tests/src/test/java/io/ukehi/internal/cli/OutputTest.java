@@ -5,6 +5,7 @@ import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvCodec;
+import io.ukehi.kv.KvCodec;
 import io.ukehi.kv.KvTransaction;
 import io.ukehi.node.UkehiNode;
 import org.json.JSONObject;
@@ -253,6 +254,35 @@ class OutputTest
     }
 
     @Test
+    void shouldImportWithOneCommandWhenAKeyExists()
+    {
+        try (UkehiClient client = UkehiClient.connect(new ClientContext().embeddedDriver(true).endpoints(endpoint)))
+        {
+            final KvClient store = new KvClient(client);
+            store.put("a", "old");
+            store.put("b", "old");
+            imported(0, "{'key':'a','value':'1'}\n{'key':'b','value':'2','ttlMs':3600000}", UTF_8);
+            assertEquals("12", store.get("a") + store.get("b"));
+            assertEquals(1, store.getEntry(new byte[]{'b'}).version() - store.getEntry(new byte[]{'a'}).version());
+        }
+    }
+
+    /** These rows are too long for a transaction, and a few of them fill a page of the export. */
+    @Test
+    @Tag("long")
+    void shouldImportAndExportWhenKeysAndValuesAreTheLongest()
+    {
+        final StringBuilder lines = new StringBuilder();
+        for (int i = 0; i < 10; i++)
+        {
+            lines.append("{\"key\":\"" + i + "k".repeat(KvCodec.MAX_KEY_LENGTH - 1) + "\",\"value\":\"" +
+                Integer.toString(i).repeat(KvCodec.MAX_VALUE_LENGTH) + "\"}\n");
+        }
+        assertEquals("stored 10 values", imported(0, lines.toString(), UTF_8));
+        assertTrue(lines.toString().equals(shown("export")));
+    }
+
+    @Test
     void shouldRefuseToImportWhatItWouldStoreWrongly()
     {
         Map.of(
@@ -275,13 +305,13 @@ class OutputTest
     void shouldSayHowMuchIsImportedWhenALineHasAnotherEncoding()
     {
         final StringBuilder lines = new StringBuilder();
-        for (int i = 0; i < 300; i++)
+        for (int i = 0; i < 5_000; i++)
         {
             lines.append("{'key':'").append(i).append("','value':''}\n");
         }
         final String said = imported(1, lines + "{'key':'city','value':'Z\u00fcrich'}", StandardCharsets.ISO_8859_1);
         assertEquals(0, run(new byte[0], "export", "-e", endpoint));
-        assertTrue(said.contains("line 301 is not in UTF-8"), said);
+        assertTrue(said.contains("line 5001 is not in UTF-8"), said);
         assertTrue(said.contains(" " + new String(printed, UTF_8).lines().count() + " values are stored"), said);
     }
 

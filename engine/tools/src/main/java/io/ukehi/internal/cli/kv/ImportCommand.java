@@ -11,6 +11,7 @@ import io.ukehi.internal.events.EventLine;
 import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvCodec;
 import io.ukehi.kv.KvException;
+import io.ukehi.kv.KvTransaction;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -38,7 +39,7 @@ import picocli.CommandLine.Command;
 public final class ImportCommand extends ClusterCommand
 {
     /** The most entries in flight at a time, and the most bytes in them. */
-    private static final int BATCH = 256;
+    private static final int BATCH = 4096;
     private static final int BATCH_LENGTH = 4 * 1024 * 1024;
     private static final long POLL_INTERVAL_NS = 20_000;
 
@@ -122,8 +123,8 @@ public final class ImportCommand extends ClusterCommand
     }
 
     /**
-     * Sends the entries as new ones, without waiting for each. Those that are not new, or that expire, follow one by
-     * one, in their order.
+     * Sends the entries without waiting for each. Those that are not stored in this way follow one by one, in their
+     * order, so that a failure names the first line and its cause.
      */
     private void store(final UkehiClient client, final List<Entry> entries)
     {
@@ -134,7 +135,7 @@ public final class ImportCommand extends ClusterCommand
         for (final Entry entry : entries)
         {
             // A later entry of a key must not overtake an earlier one.
-            long result = keys.add(ByteBuffer.wrap(entry.key())) && 0 == entry.ttlNs() ? offer(client, entry) : 0;
+            long result = keys.add(ByteBuffer.wrap(entry.key())) ? offer(client, entry) : 0;
             while (UkehiClient.BACK_PRESSURED == result && client.outstandingCount() > 0)
             {
                 poll(client, replies);
@@ -168,11 +169,19 @@ public final class ImportCommand extends ClusterCommand
         }
     }
 
+    /** Returns 0 if the entry fits into no transaction, which has its key twice. */
     private long offer(final UkehiClient client, final Entry entry)
     {
-        return client.offer(command, 0, KvCodec.encodeCasAbsent(
-            command, 0, new UnsafeBuffer(entry.key()), 0, entry.key().length,
-            new UnsafeBuffer(entry.value()), 0, entry.value().length));
+        final KvTransaction transaction = new KvTransaction().ifNoLock(entry.key());
+        try
+        {
+            return client.offer(command, 0, (0 == entry.ttlNs() ? transaction.put(entry.key(), entry.value()) :
+                transaction.put(entry.key(), entry.value(), entry.ttlNs())).encode(command, 0));
+        }
+        catch (final IllegalArgumentException ignore)
+        {
+            return 0;
+        }
     }
 
     private static void poll(final UkehiClient client, final ImportReplies replies)

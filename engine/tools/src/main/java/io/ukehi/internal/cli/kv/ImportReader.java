@@ -3,13 +3,14 @@ package io.ukehi.internal.cli.kv;
 import io.ukehi.internal.os.TextFile;
 import io.ukehi.kv.KvCodec;
 import io.ukehi.kv.KvTransaction;
-import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.Reader;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
+import java.nio.charset.CharsetDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -33,6 +34,7 @@ final class ImportReader
     private static final Set<String> OWN_FIELDS =
         Set.of("key", "keyBase64", "value", "valueBase64", "ttlMs", "version", "lock");
     private static final Set<String> FOREIGN_TIME_LIMITS = Set.of("ttl", "pttl", "expireat", "expiration");
+    private static final int CHUNK_LENGTH = 64 * 1024;
     private static final int MAX_NAMED_FIELDS = 20;
     private static final String CONVERT = ". Convert the file with jq: see \"Import\" in the manual's page " +
         "\"The key-value store\"";
@@ -48,6 +50,12 @@ final class ImportReader
     private final Charset charset;
     private final byte[] lineFeed;
     private final byte[] carriageReturn;
+    private final CharsetDecoder decoder;
+    private final ByteArrayOutputStream line = new ByteArrayOutputStream();
+    private final byte[] chunk = new byte[CHUNK_LENGTH];
+    /** The bytes of the chunk between these two are in no line yet. */
+    private int position;
+    private int limit;
     private JSONTokener rest = new JSONTokener("");
     private boolean isAfterReturn;
     private long lineCount;
@@ -59,10 +67,10 @@ final class ImportReader
 
     ImportReader(final InputStream input) throws IOException
     {
-        in = new BufferedInputStream(input);
-        in.mark(Integer.BYTES);
-        charset = TextFile.charset(in.readNBytes(Integer.BYTES));
-        in.reset();
+        in = input;
+        limit = in.readNBytes(chunk, 0, Integer.BYTES);
+        charset = TextFile.charset(Arrays.copyOf(chunk, limit));
+        decoder = charset.newDecoder();
         lineFeed = "\n".getBytes(charset);
         carriageReturn = "\r".getBytes(charset);
     }
@@ -175,28 +183,67 @@ final class ImportReader
     /** Null at the end. A {@code Reader} decodes ahead, so it could not tell which line has a wrong byte. */
     private JSONTokener readLine() throws IOException
     {
-        final ByteArrayOutputStream line = new ByteArrayOutputStream();
-        final byte[] unit = new byte[lineFeed.length];
-        int length;
-        while ((length = in.readNBytes(unit, 0, unit.length)) > 0)
+        line.reset();
+        boolean isEnded = false;
+        while (!isEnded && hasUnit())
         {
-            final boolean isFeed = Arrays.equals(unit, 0, length, lineFeed, 0, unit.length);
-            final boolean isEnd = isFeed && !isAfterReturn;
-            isAfterReturn = Arrays.equals(unit, 0, length, carriageReturn, 0, unit.length);
-            if (isEnd || isAfterReturn)
-            {
-                break;
-            }
-            line.write(unit, 0, isFeed ? 0 : length);
+            isEnded = takeUpToLineEnd();
+        }
+        if (!isEnded)
+        {
+            // The decoder refuses the rest of a unit that is cut off.
+            line.write(chunk, position, limit - position);
+            position = limit;
         }
         lineCount++;
-        final String text = charset.newDecoder().decode(ByteBuffer.wrap(line.toByteArray())).toString();
+        final String text = decoder.decode(ByteBuffer.wrap(line.toByteArray())).toString();
         // The parser would take it for the end of the line.
         if (text.indexOf(0) >= 0)
         {
             throw new JSONException("it has a zero byte. Save the whole file in one encoding");
         }
-        return 0 == length && text.isEmpty() ? null : new JSONTokener(text);
+        // The parser reads each character alone, and a StringReader would take a lock for each.
+        return !isEnded && text.isEmpty() ? null : new JSONTokener(Reader.of(text));
+    }
+
+    /** Reads on until the chunk has a whole code unit. Returns false at the end of the input. */
+    private boolean hasUnit() throws IOException
+    {
+        while (limit - position < lineFeed.length)
+        {
+            System.arraycopy(chunk, position, chunk, 0, limit - position);
+            limit -= position;
+            position = 0;
+            final int count = in.read(chunk, limit, chunk.length - limit);
+            if (count < 0)
+            {
+                return false;
+            }
+            limit += count;
+        }
+        return true;
+    }
+
+    /** Moves the chunk's units to the line. Returns whether the line has ended. */
+    private boolean takeUpToLineEnd()
+    {
+        final int unit = lineFeed.length;
+        position += isAfterReturn && isAt(position, lineFeed) ? unit : 0;
+        int end = position;
+        while (end + unit <= limit && !isAt(end, lineFeed) && !isAt(end, carriageReturn))
+        {
+            end += unit;
+        }
+        line.write(chunk, position, end - position);
+        final boolean isEnded = end + unit <= limit;
+        isAfterReturn = isEnded && isAt(end, carriageReturn);
+        position = isEnded ? end + unit : end;
+        return isEnded;
+    }
+
+    private boolean isAt(final int index, final byte[] unit)
+    {
+        return chunk[index] == unit[0] && Arrays.equals(chunk, index, index + unit.length, unit, 0, unit.length);
     }
 
     private Entry entry(final JSONObject object)
@@ -257,10 +304,12 @@ final class ImportReader
             return Base64.getDecoder().decode(object.getString(name + "Base64"));
         }
         final String text = object.getString(name);
-        if (!StandardCharsets.UTF_8.newEncoder().canEncode(text))
+        final byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        // A single surrogate has become a question mark.
+        if (!text.equals(new String(bytes, StandardCharsets.UTF_8)))
         {
             throw new JSONException("half a character in the " + name);
         }
-        return text.getBytes(StandardCharsets.UTF_8);
+        return bytes;
     }
 }
