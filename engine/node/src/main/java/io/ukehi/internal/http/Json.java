@@ -2,7 +2,6 @@ package io.ukehi.internal.http;
 
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /** Writes maps, lists, strings, numbers, booleans and null as JSON (RFC 8259). */
 public final class Json
@@ -14,23 +13,49 @@ public final class Json
     /** The text of a value. */
     public static String of(final Object value)
     {
-        return switch (value)
-        {
-            case null -> "null";
-            case final Map<?, ?> map -> map.entrySet().stream()
-                .map(entry -> quoted(entry.getKey().toString()) + ":" + of(entry.getValue()))
-                .collect(Collectors.joining(",", "{", "}"));
-            case final List<?> list -> list.stream().map(Json::of).collect(Collectors.joining(",", "[", "]"));
-            case final Number number -> number.toString();
-            case final Boolean truth -> truth.toString();
-            default -> quoted(value.toString());
-        };
+        final StringBuilder text = new StringBuilder();
+        append(value, text);
+        return text.toString();
     }
 
-    private static String quoted(final String value)
+    private static void append(final Object value, final StringBuilder text)
     {
-        final StringBuilder text = new StringBuilder("\"");
-        for (int at = 0; at < value.length(); at = value.offsetByCodePoints(at, 1))
+        switch (value)
+        {
+            case null -> text.append("null");
+            case final Map<?, ?> map ->
+            {
+                final int first = text.append('{').length();
+                map.forEach((name, field) ->
+                {
+                    quote(name.toString(), text.append(first == text.length() ? "" : ","));
+                    append(field, text.append(':'));
+                });
+                text.append('}');
+            }
+            case final List<?> list ->
+            {
+                final int first = text.append('[').length();
+                list.forEach(element -> append(element, text.append(first == text.length() ? "" : ",")));
+                text.append(']');
+            }
+            case final Number number -> text.append(number);
+            case final Boolean truth -> text.append(truth);
+            default -> quote(value.toString(), text);
+        }
+    }
+
+    private static void quote(final String value, final StringBuilder text)
+    {
+        text.append('"');
+        // Most texts are printable ASCII, and a whole String is appended much faster than its characters.
+        int at = 0;
+        while (at < value.length() && isPlain(value.charAt(at)))
+        {
+            at++;
+        }
+        text.append(value.substring(0, at));
+        for (; at < value.length(); at = value.offsetByCodePoints(at, 1))
         {
             final int c = value.codePointAt(at);
             if ('"' == c || '\\' == c)
@@ -47,6 +72,11 @@ public final class Json
                 text.appendCodePoint(c);
             }
         }
-        return text.append('"').toString();
+        text.append('"');
+    }
+
+    private static boolean isPlain(final char c)
+    {
+        return c >= ' ' && c <= '~' && '"' != c && '\\' != c;
     }
 }

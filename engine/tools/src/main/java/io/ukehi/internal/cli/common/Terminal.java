@@ -1,5 +1,6 @@
 package io.ukehi.internal.cli.common;
 
+import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -17,14 +18,60 @@ public final class Terminal
     /** A file or a pipe gets the bytes as they are. */
     public static void print(final byte[] bytes)
     {
-        System.out.writeBytes(Boolean.getBoolean(PROPERTY) ? escaped(bytes) : bytes);
+        System.out.writeBytes(shown(bytes));
+    }
+
+    private static byte[] shown(final byte[] bytes)
+    {
+        return Boolean.getBoolean(PROPERTY) ? escaped(bytes) : bytes;
+    }
+
+    /** Prints as {@link #print} does, but many lines with one system call. */
+    public static final class Lines implements AutoCloseable
+    {
+        private static final int LENGTH = 64 * 1024;
+
+        private final ByteArrayOutputStream pending = new ByteArrayOutputStream();
+
+        public void print(final byte[] line)
+        {
+            pending.writeBytes(shown(line));
+            if (pending.size() >= LENGTH)
+            {
+                flush();
+            }
+        }
+
+        public void flush()
+        {
+            if (pending.size() > 0)
+            {
+                System.out.writeBytes(pending.toByteArray());
+                System.out.flush();
+                pending.reset();
+            }
+        }
+
+        @Override
+        public void close()
+        {
+            flush();
+        }
+    }
+
+    /** Null if the bytes are not UTF-8. */
+    public static String textOf(final byte[] bytes)
+    {
+        // A CharsetDecoder would report wrong bytes itself, but is several times slower.
+        final String text = new String(bytes, StandardCharsets.UTF_8);
+        return Arrays.equals(bytes, text.getBytes(StandardCharsets.UTF_8)) ? text : null;
     }
 
     /** Keeps tabs and line ends. JSON keeps its meaning, because it has no other control characters of ASCII. */
     public static byte[] escaped(final byte[] bytes)
     {
-        final String text = new String(bytes, StandardCharsets.UTF_8);
-        final boolean isText = Arrays.equals(bytes, text.getBytes(StandardCharsets.UTF_8));
+        final String text = textOf(bytes);
+        final boolean isText = null != text;
         final String symbols = isText ? text : new String(bytes, StandardCharsets.ISO_8859_1);
         final StringBuilder escaped = new StringBuilder(symbols.length());
         for (int i = 0; i < symbols.length(); i++)

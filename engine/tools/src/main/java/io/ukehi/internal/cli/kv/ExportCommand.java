@@ -29,7 +29,8 @@ public final class ExportCommand implements Callable<Integer>
     public Integer call()
     {
         long lockCount = 0;
-        try (StoreScan scan = new StoreScan(cluster.contextsOfKeys(), Arguments.bytes(prefix), cluster.timeout()))
+        try (StoreScan scan = new StoreScan(cluster.contextsOfKeys(), Arguments.bytes(prefix), cluster.timeout());
+            Terminal.Lines lines = new Terminal.Lines())
         {
             for (KvEntry entry = scan.next(); null != entry && !System.out.checkError(); entry = scan.next())
             {
@@ -39,7 +40,7 @@ public final class ExportCommand implements Callable<Integer>
                 }
                 else
                 {
-                    Terminal.print(ScanFormat.JSON.line(
+                    lines.print(ScanFormat.JSON.line(
                         Output.object("key", entry.key(), "value", entry.value(), "ttlMs", scan.ttlMs())));
                 }
             }

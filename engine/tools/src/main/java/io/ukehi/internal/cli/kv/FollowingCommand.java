@@ -38,6 +38,7 @@ abstract class FollowingCommand extends ClusterCommand
     long count = Long.MAX_VALUE;
 
     private final List<Source> sources = new ArrayList<>();
+    private final Terminal.Lines lines = new Terminal.Lines();
     private int polled;
 
     /**
@@ -69,6 +70,7 @@ abstract class FollowingCommand extends ClusterCommand
                 for (polled = 0; polled < sources.size(); polled++)
                 {
                     workCount += sources.get(polled).poll.getAsInt();
+                    lines.flush();
                     final String problem = sources.get(polled).problem.get();
                     heardNs[polled] = null == problem ? System.nanoTime() : heardNs[polled];
                     if (null != problem && System.nanoTime() - heardNs[polled] > cluster.timeoutNs())
@@ -86,6 +88,7 @@ abstract class FollowingCommand extends ClusterCommand
         }
         finally
         {
+            lines.flush();
             CloseHelper.closeAll(sources.stream().map(Source::resource).toList());
         }
     }
@@ -99,8 +102,7 @@ abstract class FollowingCommand extends ClusterCommand
             final Map<String, Object> line = Output.object("groupId", sources.size() > 1 ? polled : null,
                 "position", isPositioned ? sources.get(polled).position.get() : null);
             line.putAll(fields);
-            Terminal.print((output.isJson() ? ScanFormat.JSON : ScanFormat.ESCAPED).line(line));
-            System.out.flush();
+            lines.print((output.isJson() ? ScanFormat.JSON : ScanFormat.ESCAPED).line(line));
         }
     }
 }

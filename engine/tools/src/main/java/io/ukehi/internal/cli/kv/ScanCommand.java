@@ -43,12 +43,13 @@ public final class ScanCommand extends ClusterCommand
         format = output.isJson() ? ScanFormat.JSON : format;
         boolean hasOthers = false;
         KvEntry entry;
-        try (StoreScan scan = new StoreScan(cluster.contexts(), Arguments.bytes(prefix), cluster.timeout()))
+        try (StoreScan scan = new StoreScan(cluster.contexts(), Arguments.bytes(prefix), cluster.timeout());
+            Terminal.Lines lines = new Terminal.Lines())
         {
             long left = 0 == limit ? Long.MAX_VALUE : limit;
             for (entry = scan.next(); null != entry && left-- > 0 && !System.out.checkError(); entry = scan.next())
             {
-                Terminal.print(format.line(entry, scan::ttlMs));
+                lines.print(format.line(entry, scan::ttlMs));
                 hasOthers |= !ScanFormat.isPlain(entry);
             }
         }

@@ -1,10 +1,10 @@
 package io.ukehi.internal.cli.kv;
 
 import io.ukehi.internal.cli.common.Output;
+import io.ukehi.internal.cli.common.Terminal;
 import io.ukehi.internal.http.Json;
 import io.ukehi.kv.KvEntry;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Collection;
@@ -71,7 +71,7 @@ enum ScanFormat
         {
             if (value instanceof final byte[] bytes)
             {
-                final String text = text(bytes);
+                final String text = Terminal.textOf(bytes);
                 object.put(null == text ? name + "Base64" : name,
                     null == text ? Base64.getEncoder().encodeToString(bytes) : text);
             }
@@ -107,23 +107,9 @@ enum ScanFormat
         return symbol >= 0 && symbol < ' ' || DELETE == symbol;
     }
 
-    /** Null if the bytes are not UTF-8. */
-    private static String text(final byte[] bytes)
-    {
-        try
-        {
-            return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-        }
-        catch (final CharacterCodingException ignore)
-        {
-            // The callers print the bytes.
-            return null;
-        }
-    }
-
     private static String escaped(final byte[] bytes)
     {
-        final String text = text(bytes);
+        final String text = Terminal.textOf(bytes);
         final boolean isText = null != text;
         // Invalid UTF-8 is escaped byte by byte.
         final String symbols = isText ? text : new String(bytes, StandardCharsets.ISO_8859_1);

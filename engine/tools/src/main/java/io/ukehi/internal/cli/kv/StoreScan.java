@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +19,13 @@ import org.agrona.CloseHelper;
 /** The entries of all groups that begin with a prefix, in the order of their keys. Fetches them page by page. */
 final class StoreScan implements AutoCloseable
 {
-    /** The most entries of all groups in memory. This many of the longest values fit into this process. */
+    /** The entries of a first page. Further pages double, so a long scan needs few round trips. */
     static final int PAGE = 100;
+
+    /** The most entries of all groups in memory. */
+    private static final int MAX_ENTRIES = 64 * PAGE;
+    /** A page ends early when its keys and values have this many bytes. */
+    private static final int MAX_PAGE_LENGTH = 4 << 20;
 
     private final List<UkehiClient> clients = new ArrayList<>();
     private final List<Pages> groups = new ArrayList<>();
@@ -37,21 +41,30 @@ final class StoreScan implements AutoCloseable
     {
     }
 
+    /** Ends a scan of the client, which knows only a limit for the number of entries. */
+    private static final class PageFull extends RuntimeException
+    {
+        private static final long serialVersionUID = 1L;
+    }
+
     /** The entries of one group. */
     static final class Pages
     {
         private final KvClient store;
         private final byte[] prefix;
-        private final int length;
+        private final int maxCount;
         private final ArrayDeque<Found> page = new ArrayDeque<>();
         private byte[] lastKey;
         private boolean hasMore = true;
+        private int count;
+        private int length;
 
-        Pages(final KvClient store, final byte[] prefix, final int length)
+        Pages(final KvClient store, final byte[] prefix, final int maxCount)
         {
             this.store = store;
             this.prefix = prefix;
-            this.length = length;
+            this.maxCount = maxCount;
+            count = Math.min(PAGE, maxCount);
         }
 
         /** Takes the next page. It is empty after the last entry. */
@@ -66,14 +79,33 @@ final class StoreScan implements AutoCloseable
         {
             if (page.isEmpty() && hasMore)
             {
-                // From the second page on, the first entry is the last one of the page before, if it still exists.
-                store.scan(
-                    lastKey, null, prefix, length + 1, (entry, expiryNs) -> page.add(new Found(entry, expiryNs)));
-                hasMore = page.size() > length;
+                length = 0;
+                try
+                {
+                    // From the second page on, the first entry is the last one of the page before, if it still exists.
+                    store.scan(lastKey, null, prefix, count + 1, this::add);
+                    hasMore = page.size() > count;
+                    count = Math.min(2 * count, maxCount);
+                }
+                catch (final PageFull ignore)
+                {
+                    count = page.size();
+                }
                 page.removeIf(found -> Arrays.equals(lastKey, found.entry.key()));
                 lastKey = hasMore ? page.getLast().entry.key() : null;
             }
             return page;
+        }
+
+        /** No entry fills a page alone, so a full page has one that is new. */
+        private void add(final KvEntry entry, final long expiryNs)
+        {
+            page.add(new Found(entry, expiryNs));
+            length += entry.key().length + entry.value().length;
+            if (length >= MAX_PAGE_LENGTH)
+            {
+                throw new PageFull();
+            }
         }
     }
 
@@ -85,7 +117,7 @@ final class StoreScan implements AutoCloseable
             for (final ClientContext context : contexts)
             {
                 clients.add(UkehiClient.openForQueries(context));
-                groups.add(new Pages(new KvClient(clients.getLast()), prefix, PAGE / contexts.size()));
+                groups.add(new Pages(new KvClient(clients.getLast()), prefix, MAX_ENTRIES / contexts.size()));
             }
         }
         catch (final RuntimeException ex)
@@ -98,9 +130,15 @@ final class StoreScan implements AutoCloseable
     /** Null after the last one. */
     KvEntry next()
     {
-        group = groups.stream().filter(pages -> !pages.page().isEmpty())
-            .min(Comparator.comparing(pages -> pages.page().getFirst().entry.key(), Arrays::compareUnsigned))
-            .orElse(null);
+        group = null;
+        for (final Pages pages : groups)
+        {
+            if (!pages.page().isEmpty() && (null == group ||
+                Arrays.compareUnsigned(pages.page.getFirst().entry.key(), group.page.getFirst().entry.key()) < 0))
+            {
+                group = pages;
+            }
+        }
         found = null == group ? null : group.page().removeFirst();
         return null == found ? null : found.entry;
     }

@@ -1,15 +1,13 @@
 package io.ukehi.internal.cli.offline;
 
 import io.ukehi.internal.cli.common.Output;
+import io.ukehi.internal.cli.common.Terminal;
 import io.ukehi.internal.http.Json;
 import io.ukehi.replay.ReplayStep;
 import io.ukehi.statemachine.Callback;
 import java.lang.reflect.Array;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
@@ -116,13 +114,8 @@ final class StepText
 
     private static Object textOf(final byte[] bytes)
     {
-        try
-        {
-            return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-        }
-        catch (final CharacterCodingException ignore)
-        {
-            return Map.of("base64", Base64.getEncoder().encodeToString(bytes));
-        }
+        final String text = Terminal.textOf(bytes);
+
+        return null == text ? Map.of("base64", Base64.getEncoder().encodeToString(bytes)) : text;
     }
 }
