@@ -68,7 +68,7 @@ final class BareCluster implements AutoCloseable
         client = serve((from, batch) ->
         {
             final int answerLength = batch.getInt(Integer.BYTES);
-            lead(batch);
+            lead(batch, Math.max(batch.getInt(0), answerLength));
             send(from, batch, answerLength, 0);
         });
     }
@@ -86,7 +86,7 @@ final class BareCluster implements AutoCloseable
             }
             else
             {
-                lead(clientBatch.clear().putInt(0, length));
+                lead(clientBatch, length);
             }
         }
         catch (final IOException ex)
@@ -115,11 +115,11 @@ final class BareCluster implements AutoCloseable
         };
     }
 
-    private void lead(final ByteBuffer batch) throws IOException
+    private void lead(final ByteBuffer batch, final int batchLength) throws IOException
     {
         if (floor.has(Step.COMMIT) || floor.has(Step.CONFIRM))
         {
-            final int length = floor.has(Step.COMMIT) ? batch.getInt(0) : 0;
+            final int length = floor.has(Step.COMMIT) ? batchLength : 0;
             batchNumber++;
             for (final SocketChannel follower : followers)
             {

@@ -9,8 +9,8 @@ record Shape(int inFlight, int length)
     static final Shape ONE = new Shape(1, 64);
     static final Shape ONE_LONG = new Shape(1, 64 << 10);
     static final List<Shape> COMMANDS = List.of(ONE, new Shape(4096, 64), new Shape(16, 64 << 10));
-    /** A client may have only 256 queries in flight at a member. */
-    static final List<Shape> READS = List.of(ONE, new Shape(256, 64), new Shape(16, 64 << 10));
+    /** A client may have only 256 queries in flight at a member, which refuses many long ones at once. */
+    static final List<Shape> READS = List.of(ONE, new Shape(256, 64), ONE_LONG);
     /** For calls that wait. */
     static final List<Shape> SINGLE = List.of(ONE, ONE_LONG);
 
