@@ -107,6 +107,11 @@ final class StoreRows
     /** Stores rows, and lets a command print them. A scan sorts them by their keys. */
     private long list(final Cli cli, final String command, final String prefix, final int count) throws Exception
     {
+        if ("watch".equals(command))
+        {
+            // The store keeps its changes only from the first watch on.
+            new WatchedPuts().close();
+        }
         final long firstIndex = fill(prefix, count, VALUE_LENGTH);
         final String endpoints = members.endpoints;
         final long tookNs = switch (command)
