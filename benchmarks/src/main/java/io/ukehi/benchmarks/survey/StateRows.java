@@ -130,6 +130,12 @@ final class StateRows implements AutoCloseable
             export();
             return tookNs;
         });
+        if (0 == overwrittenCount)
+        {
+            // The later rows must not depend on which ones were chosen.
+            overwrittenCount = again;
+            importRows(again);
+        }
         rows.job(name("export", count), Floor.of(JVM, OUT), length, this::export);
         rows.job("restart/node/" + count, Floor.of(JVM, READ), length, this::restart);
         rows.job("new-member/node/" + count, Floor.of(JVM, OUT, COPY), length, this::addMember);

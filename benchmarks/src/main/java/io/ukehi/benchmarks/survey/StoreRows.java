@@ -57,7 +57,7 @@ final class StoreRows
         }
     }
 
-    /** The watches come last, because the first one makes each later write slower. */
+    /** The watch comes last, because it makes each later write slower. */
     private void measureClients() throws IOException
     {
         rows.load("put/udp", WRITE, Shape.COMMANDS, () -> new Puts("offered/"));

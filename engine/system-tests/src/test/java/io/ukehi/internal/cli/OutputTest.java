@@ -5,7 +5,6 @@ import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvCodec;
-import io.ukehi.kv.KvCodec;
 import io.ukehi.kv.KvTransaction;
 import io.ukehi.node.UkehiNode;
 import org.json.JSONObject;

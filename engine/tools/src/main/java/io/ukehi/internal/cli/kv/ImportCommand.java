@@ -35,7 +35,8 @@ import picocli.CommandLine.Command;
             "If it has \"ttlMs\", the key expires after that many milliseconds. The input is UTF-8, or else UTF-16 " +
             "or UTF-32 with a byte order mark.",
         "The command stops at the first invalid line, or at a key that holds a lock, and says how many values it " +
-            "has stored. On standard error it names the fields and locks of the input that it has left out."})
+            "has stored. It does not wait for each line, so it may have stored lines after that key too. On standard " +
+            "error it names the fields and locks of the input that it has left out."})
 public final class ImportCommand extends ClusterCommand
 {
     /** The most entries in flight at a time, and the most bytes in them. */
@@ -136,7 +137,7 @@ public final class ImportCommand extends ClusterCommand
         {
             // A later entry of a key must not overtake an earlier one.
             long result = keys.add(ByteBuffer.wrap(entry.key())) ? offer(client, entry) : 0;
-            while (UkehiClient.BACK_PRESSURED == result && client.outstandingCount() > 0)
+            while (mayPass(result) && client.outstandingCount() > 0)
             {
                 poll(client, replies);
                 result = offer(client, entry);
@@ -162,11 +163,17 @@ public final class ImportCommand extends ClusterCommand
             if (KvCodec.NO_VERSION == version)
             {
                 throw new IllegalStateException("line " + entry.line() + ": there is a lock under this key. Break it " +
-                    "with \"ukehi delete --lock\", or remove the line");
+                    "with \"ukehi delete --lock\", or remove the line. Later lines may be stored already");
             }
             unknown.remove(entry);
             storedCount++;
         }
+    }
+
+    private static boolean mayPass(final long refusal)
+    {
+        return UkehiClient.BACK_PRESSURED == refusal || UkehiClient.NO_LEADER == refusal ||
+            UkehiClient.NOT_CONNECTED == refusal;
     }
 
     /** Returns 0 if the entry fits into no transaction, which has its key twice. */

@@ -24,7 +24,7 @@ final class StoreScan implements AutoCloseable
 
     /** The most entries of all groups in memory. */
     private static final int MAX_ENTRIES = 64 * PAGE;
-    /** A page ends early when its keys and values have this many bytes. */
+    /** The pages of all groups end early when their keys and values have this many bytes. */
     private static final int MAX_PAGE_LENGTH = 4 << 20;
 
     private final List<UkehiClient> clients = new ArrayList<>();
@@ -53,6 +53,7 @@ final class StoreScan implements AutoCloseable
         private final KvClient store;
         private final byte[] prefix;
         private final int maxCount;
+        private final int maxLength;
         private final ArrayDeque<Found> page = new ArrayDeque<>();
         private byte[] lastKey;
         private boolean hasMore = true;
@@ -61,6 +62,12 @@ final class StoreScan implements AutoCloseable
 
         Pages(final KvClient store, final byte[] prefix, final int maxCount)
         {
+            this(store, prefix, maxCount, MAX_PAGE_LENGTH);
+        }
+
+        private Pages(final KvClient store, final byte[] prefix, final int maxCount, final int maxLength)
+        {
+            this.maxLength = maxLength;
             this.store = store;
             this.prefix = prefix;
             this.maxCount = maxCount;
@@ -97,12 +104,12 @@ final class StoreScan implements AutoCloseable
             return page;
         }
 
-        /** No entry fills a page alone, so a full page has one that is new. */
+        /** A full page has at least two entries, and so one that is new. */
         private void add(final KvEntry entry, final long expiryNs)
         {
             page.add(new Found(entry, expiryNs));
             length += entry.key().length + entry.value().length;
-            if (length >= MAX_PAGE_LENGTH)
+            if (length >= maxLength && page.size() > 1)
             {
                 throw new PageFull();
             }
@@ -117,7 +124,8 @@ final class StoreScan implements AutoCloseable
             for (final ClientContext context : contexts)
             {
                 clients.add(UkehiClient.openForQueries(context));
-                groups.add(new Pages(new KvClient(clients.getLast()), prefix, MAX_ENTRIES / contexts.size()));
+                groups.add(new Pages(new KvClient(clients.getLast()), prefix, MAX_ENTRIES / contexts.size(),
+                    MAX_PAGE_LENGTH / contexts.size()));
             }
         }
         catch (final RuntimeException ex)
