@@ -24,6 +24,7 @@ final class PartJoiner
         /** 0 while the slot is free. */
         private int nextPart;
         private long number;
+        private Object owner;
 
         /** Takes a datagram that has a seal of its own, or is the first part of a message. */
         Slot begin(final DirectBuffer received, final int at, final int datagramLength)
@@ -42,15 +43,20 @@ final class PartJoiner
         Arrays.setAll(slots, i -> new Slot());
     }
 
-    /** Takes one of several parts. Returns its message if that is now complete, until the next call; otherwise null. */
-    Slot add(final DirectBuffer received, final int at, final int length)
+    /**
+     * Takes one of several parts. Returns its message if that is now complete, until the next call; otherwise null.
+     *
+     * @param owner may have only one slot, so that it cannot displace the messages of others; null for no such limit.
+     */
+    Slot add(final DirectBuffer received, final int at, final int length, final Object owner)
     {
         final int part = DatagramKey.partAt(received, at);
         final int contentLength = length - DatagramKey.HEADER_LENGTH;
         final Slot slot = find(received, at);
         if (null == slot && 0 == part)
         {
-            final Slot taken = freeOrOldest().begin(received, at, length);
+            final Slot taken = slotFor(owner).begin(received, at, length);
+            taken.owner = owner;
             taken.nextPart = 1;
             taken.number = ++begunCount;
         }
@@ -76,8 +82,15 @@ final class PartJoiner
         return null;
     }
 
-    private Slot freeOrOldest()
+    private Slot slotFor(final Object owner)
     {
+        for (final Slot slot : slots)
+        {
+            if (null != owner && owner == slot.owner)
+            {
+                return slot;
+            }
+        }
         Slot oldest = slots[0];
         for (final Slot slot : slots)
         {

@@ -42,6 +42,12 @@ public final class SealedReceives
         return sealer.open(buffer, from, isMembersOnly, nowNs);
     }
 
+    /** Rises when {@link #open} drops a datagram, and not when it keeps a part of a message for later. */
+    public long dropCount()
+    {
+        return sealer.dropCount.get();
+    }
+
     /** Whether the sender of what was opened last owns the stream of a run of frames in it. */
     public boolean admit(final UnsafeBuffer run, final long nowNs)
     {

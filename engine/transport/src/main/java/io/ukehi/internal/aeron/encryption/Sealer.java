@@ -33,7 +33,7 @@ final class Sealer
     private final byte[] frames = new byte[DatagramKey.MAX_LENGTH];
     /** For a message that is being sealed, or that has come in one datagram. */
     private final PartJoiner.Slot message = new PartJoiner.Slot();
-    /** Members have their own, so that clients cannot slow down replication. */
+    /** The client port has its own, so that nobody there can slow down replication. */
     private final PartJoiner partsOfMembers = new PartJoiner();
     /** Null in a client. */
     private final PartJoiner partsOfClients;
@@ -143,9 +143,9 @@ final class Sealer
         {
             return DropReason.REPEATED;
         }
-        final PartJoiner parts = null == partsOfClients || key.sender.isMember() ? partsOfMembers : partsOfClients;
+        final PartJoiner parts = isMembersOnly ? partsOfMembers : partsOfClients;
         final PartJoiner.Slot whole = 1 == DatagramKey.partCountAt(received, at) ?
-            message.begin(received, at, length) : parts.add(received, at, length);
+            message.begin(received, at, length) : parts.add(received, at, length, isMembersOnly ? null : key.sender);
         // With parts from earlier reads, the frames may be too many for the caller's buffer. They are lost then.
         final int room = Math.min(frames.length, received.capacity()) - openedLength;
         if (null == whole || whole.length - DatagramKey.OVERHEAD > room)

@@ -57,6 +57,8 @@ public final class GatheringSocket
     /** The kernel splits every longer write into datagrams of this length, also a single datagram; 0 for none. */
     private int splitLength;
     private int pauseCount;
+    /** Whether a socket that seals was full. Each attempt seals anew, so only one datagram tries it. */
+    private boolean isProbing;
 
     /** @param onWaiting is called when a datagram begins to wait, and must soon {@link #flush()}. */
     public GatheringSocket(final Socket socket, final Consumer<GatheringSocket> onWaiting)
@@ -119,10 +121,11 @@ public final class GatheringSocket
     {
         while (null != termBuffer)
         {
-            final boolean isTogether = 0 == pauseCount && end - begin > datagramLength;
+            final boolean isTogether = 0 == pauseCount && !isProbing && end - begin > datagramLength;
             final int length = isTogether ? end - begin : Math.min(datagramLength, end - begin);
             termBuffer.limit(begin + length).position(begin);
             final int sent = isTogether ? sendTogether() : sendAlone(termBuffer);
+            isProbing = 0 == sent && socket.overhead() > 0;
             if (0 == sent)
             {
                 return false;

@@ -189,9 +189,11 @@ public final class ReceiveEndpoint extends ReceiveChannelEndpoint
     private InetSocketAddress opened(final ByteBuffer buffer, final InetSocketAddress firstFrom)
     {
         InetSocketAddress from = firstFrom;
+        final long dropsBefore = null == sealed ? 0 : sealed.dropCount();
         for (int i = 1; null != sealed && null != from && !sealed.open(buffer, from, clock.nanoTime()); i++)
         {
-            from = i < MAX_DROPPED_READS ? read(buffer) : null;
+            // Unless the kernel joins them, the datagrams that share a seal need a read each.
+            from = i < MAX_DATAGRAMS && sealed.dropCount() - dropsBefore < MAX_DROPPED_READS ? read(buffer) : null;
         }
         if (null != second && null != from)
         {

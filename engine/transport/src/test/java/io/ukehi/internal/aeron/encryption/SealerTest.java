@@ -267,6 +267,30 @@ class SealerTest
     }
 
     @Test
+    void shouldKeepThePartsOfAClientWhenAnotherBeginsManyMessages()
+    {
+        final byte[] frames = randomBytes(2 * MTU);
+        final byte[][] parts = parts(frames, MTU);
+        assertEquals(0, open(false, parts[0]).length);
+        for (int i = 0; i < 2 * PartJoiner.SLOT_COUNT; i++)
+        {
+            assertEquals(0, open(false, parts(clients[1], memberAt[1], frames, MTU)[0]).length);
+        }
+        assertArrayEquals(frames, open(false, parts[1]));
+    }
+
+    @Test
+    void shouldSealOnlyOneDatagramForEachAttemptAtAFullSocket()
+    {
+        final Endpoint endpoint = new Endpoint(clients[0], member.ownAddress());
+        awaitKeys(endpoint.sends);
+        endpoint.fullCount = 10;
+        endpoint.send(20 * MTU);
+
+        assertEquals(20 + 9, endpoint.refusedLength / (MTU + DatagramKey.OVERHEAD));
+    }
+
+    @Test
     void shouldLoseTheRestWhenAReadCompletesMoreThanItsBufferHolds()
     {
         final byte[] frames = randomBytes(40 * MTU);
@@ -295,6 +319,9 @@ class SealerTest
         private final ByteBuffer term = ByteBuffer.allocate(100 * MTU);
         private final List<byte[]> datagrams = new ArrayList<>();
         private int splitLength;
+        /** If it is 0 or more, the socket is full for so many writes, and for no other. */
+        private int fullCount = -1;
+        private int refusedLength;
 
         Endpoint(final DriverSecurity security, final InetSocketAddress to)
         {
@@ -335,7 +362,10 @@ class SealerTest
         @Override
         public int write(final ByteBuffer bytes)
         {
-            final int length = random.nextInt(4) > 0 ? bytes.remaining() : 0;
+            final boolean isFull = fullCount < 0 ? 0 == random.nextInt(4) : fullCount > 0;
+            fullCount -= fullCount > 0 ? 1 : 0;
+            refusedLength += isFull ? bytes.remaining() : 0;
+            final int length = isFull ? 0 : bytes.remaining();
             assertTrue(length <= UdpOffload.MAX_LENGTH);
             while (length > 0 && bytes.hasRemaining())
             {
