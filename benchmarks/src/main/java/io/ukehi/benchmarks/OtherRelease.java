@@ -1,5 +1,6 @@
 package io.ukehi.benchmarks;
 
+import io.ukehi.node.UkehiNode;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,7 +29,8 @@ public final class OtherRelease
         if (null != engine)
         {
             final Path libraries = engine.resolveSibling("lib");
-            if (!Files.isRegularFile(engine) || !Files.isDirectory(libraries) || !hasEngine(engine))
+            // With the jar of the sources or the tests, all classes would be ours.
+            if (!Files.isRegularFile(engine) || !Files.isDirectory(libraries) || !has(engine, UkehiNode.class))
             {
                 throw new IllegalArgumentException("--beside " + engine + " is no engine with a directory lib next " +
                     "to it: name engine/target/ukehi-engine-VERSION.jar of a built tree");
@@ -43,12 +45,12 @@ public final class OtherRelease
         return entries;
     }
 
-    /** With the jar of the sources or the tests, all classes would be ours, and the comparison would say nothing. */
-    private static boolean hasEngine(final Path jar)
+    /** Whether a jar has a class of this name. */
+    public static boolean has(final Path jar, final Class<?> type)
     {
         try (JarFile file = new JarFile(jar.toFile()))
         {
-            return null != file.getEntry("io/ukehi/node/UkehiNode.class");
+            return null != file.getEntry(type.getName().replace('.', '/') + ".class");
         }
         catch (final IOException ignore)
         {

@@ -2,11 +2,12 @@ package io.ukehi.benchmarks.wallet;
 
 import io.aeron.CommonContext;
 import io.ukehi.benchmarks.OtherRelease;
+import io.ukehi.client.ClientContext;
 import io.ukehi.internal.cli.trial.TrialCluster;
 import io.ukehi.internal.os.Jvm;
+import io.ukehi.internal.thread.Rehearsal;
 import io.ukehi.log.Durability;
-import org.agrona.CloseHelper;
-
+import io.ukehi.node.NodeContext;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -19,12 +20,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.agrona.CloseHelper;
 
 /** Three {@link WalletMember}s and a {@link WalletLoad} of one release, as processes that end with this one. */
 final class WalletCluster implements AutoCloseable
 {
     private static final int SIZE = 3;
     private static final long EXIT_S = 10;
+    /** Beside a full load, a rehearsal would last until the measurement. */
+    private static final List<String> NO_REHEARSAL =
+        List.of("-D" + NodeContext.WARM_UP_PROP_NAME + "=false", "-D" + ClientContext.WARM_UP_PROP_NAME + "=false");
 
     /** What a turn has measured. The CPU time is that of all four processes, for one transfer. */
     record Turn(double perSecond, double p50Us, double p99Us, double cpuUs)
@@ -41,7 +46,10 @@ final class WalletCluster implements AutoCloseable
     WalletCluster(final Path engine, final Path directory, final List<String> flags) throws IOException
     {
         this.directory = Files.createDirectories(directory);
-        this.flags = flags.toArray(String[]::new);
+        // An earlier release refuses settings that it does not know.
+        final boolean hasRehearsal = null == engine || OtherRelease.has(engine, Rehearsal.class);
+        this.flags = Stream.concat(hasRehearsal ? NO_REHEARSAL.stream() : Stream.empty(), flags.stream())
+            .toArray(String[]::new);
         classPath =
             OtherRelease.classPath(engine).stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
         members = new TrialCluster(SIZE, directory, CommonContext.generateRandomDirName(), Durability.BATCH, null);
