@@ -3,6 +3,7 @@ package io.ukehi.internal.table;
 import io.ukehi.internal.bounded.Memory;
 import io.ukehi.internal.bounded.StateMemory;
 import io.ukehi.internal.os.NativeBlocks;
+import io.ukehi.internal.os.Shards;
 import java.util.Arrays;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -47,11 +48,10 @@ public final class RowCache
 
     private final Arena arena;
     private final NativeBlocks memory = new NativeBlocks();
-    /** By shard. One more bucket follows those that a hash can choose. */
-    private final UnsafeBuffer[] blocks = new UnsafeBuffer[SHARDS];
+    /** In each shard, one more bucket follows those that a hash can choose. */
+    private final Shards shards = new Shards(SHARDS, memory);
     private final int[] bucketCounts = new int[SHARDS];
     private final int[] recordCounts = new int[SHARDS];
-    private UnsafeBuffer spare = new UnsafeBuffer(0, 0);
     private long limit = StateMemory.cacheLength(0);
     /** 0 while there is one shard, and then {@link #SHARD_BITS}. */
     private int shardBits;
@@ -92,24 +92,24 @@ public final class RowCache
         // Most records are in the slot that their hash chooses.
         final int shard = shardOf(hash);
         final int home = homeOf(shard, partOf(hash));
-        final long rest = Memory.getLong(blocks[shard], home) ^ partOf(hash);
+        final long rest = shards.getLong(shard, home) ^ partOf(hash);
         return 0 == rest >>> ADDRESS_BITS ? rest << ALIGNMENT_BITS : search(shard, home, partOf(hash));
     }
 
     private long search(final int shard, final int home, final long part)
     {
-        final long record = recordIn(blocks[shard], home & -BUCKET_LENGTH, part);
-        return Arena.NULL == record ? recordIn(blocks[shard], (home & -BUCKET_LENGTH) + BUCKET_LENGTH, part) : record;
+        final long record = recordIn(shard, home & -BUCKET_LENGTH, part);
+        return Arena.NULL == record ? recordIn(shard, (home & -BUCKET_LENGTH) + BUCKET_LENGTH, part) : record;
     }
 
     /** The record of a bucket's slot with a part of a hash. It has no branch, which the CPU would mispredict. */
-    private static long recordIn(final UnsafeBuffer block, final int bucket, final long part)
+    private long recordIn(final int shard, final int bucket, final long part)
     {
         long address = 0;
         for (int at = 0; at < BUCKET_LENGTH; at += Long.BYTES)
         {
             // Only the slot with the part has nothing but its address left.
-            final long rest = Memory.getLong(block, bucket + at) ^ part;
+            final long rest = shards.getLong(shard, bucket + at) ^ part;
             address |= rest & (rest >>> ADDRESS_BITS) - 1 >> Long.SIZE - 1;
         }
         return address << ALIGNMENT_BITS;
@@ -127,7 +127,7 @@ public final class RowCache
         final int shard = shardOf(hash);
         if (wantedCount < MAX_FETCHED && bucketCounts[shard] > 0)
         {
-            addresses[wantedCount] = Memory.addressOf(blocks[shard], homeOf(shard, partOf(hash)));
+            addresses[wantedCount] = shards.addressOf(shard, homeOf(shard, partOf(hash)));
             wanted[wantedCount++] = hash;
         }
     }
@@ -181,7 +181,7 @@ public final class RowCache
         {
             final int same = slotOf(shard, partOf(hash), partOf(hash));
             final long content = partOf(hash) | record >>> ALIGNMENT_BITS;
-            Memory.putLong(blocks[shard], NO_SLOT == same ? claim(shard, partOf(hash)) : same, content);
+            shards.putLong(shard, NO_SLOT == same ? claim(shard, partOf(hash)) : same, content);
         }
     }
 
@@ -192,7 +192,7 @@ public final class RowCache
         final int slot = 0 == bucketCounts[shard] ? NO_SLOT : slotOf(shard, partOf(hash), partOf(hash));
         if (NO_SLOT != slot)
         {
-            Memory.putLong(blocks[shard], slot, 0);
+            shards.putLong(shard, slot, 0);
             recordCounts[shard]--;
         }
     }
@@ -200,13 +200,7 @@ public final class RowCache
     /** Forgets all records, and frees the memory. */
     public void clear()
     {
-        for (int shard = 0; shard < SHARDS; shard++)
-        {
-            if (null != blocks[shard])
-            {
-                memory.free(blocks[shard]);
-            }
-        }
+        shards.clear();
         Arrays.fill(bucketCounts, 0);
         Arrays.fill(recordCounts, 0);
         shardBits = 0;
@@ -219,7 +213,7 @@ public final class RowCache
         final int bucket = bucketOf(shard, part);
         for (int at = 0; at != 2 * BUCKET_LENGTH; at += Long.BYTES)
         {
-            if (sought == (Memory.getLong(blocks[shard], bucket + at) & ~ADDRESS_MASK))
+            if (sought == (shards.getLong(shard, bucket + at) & ~ADDRESS_MASK))
             {
                 return bucket + at;
             }
@@ -231,7 +225,7 @@ public final class RowCache
     private int claim(final int shard, final long part)
     {
         final int home = homeOf(shard, part);
-        final int empty = 0 == Memory.getLong(blocks[shard], home) ? home : slotOf(shard, part, 0);
+        final int empty = 0 == shards.getLong(shard, home) ? home : slotOf(shard, part, 0);
         recordCounts[shard] += NO_SLOT == empty ? 0 : 1;
         return NO_SLOT == empty ? home : empty;
     }
@@ -246,10 +240,7 @@ public final class RowCache
         {
             return;
         }
-        final UnsafeBuffer old = null == blocks[shard] ? new UnsafeBuffer(0, 0) : blocks[shard];
-        memory.allocate(spare, length);
-        spare.setMemory(0, length, (byte)0);
-        blocks[shard] = spare;
+        final UnsafeBuffer old = shards.replace(shard, length);
         bucketCounts[shard] = count;
         recordCounts[shard] = 0;
         for (int at = 0; at < old.capacity(); at += Long.BYTES)
@@ -257,11 +248,10 @@ public final class RowCache
             final long content = Memory.getLong(old, at);
             if (0 != content)
             {
-                Memory.putLong(blocks[shard], claim(shard, content & ~ADDRESS_MASK), content);
+                shards.putLong(shard, claim(shard, content & ~ADDRESS_MASK), content);
             }
         }
-        memory.free(old);
-        spare = old;
+        shards.freeFormer();
     }
 
     /** The offset of the slot that a part chooses. */
