@@ -144,7 +144,11 @@ final class MachineClaim
         final Uses uses = null == digested ? null : digested.uses;
         if (null != uses && null != uses.emptyDigest && digest != uses.emptyDigest)
         {
-            uses.hasState = true;
+            if (!uses.hasState)
+            {
+                // A machine with tables gives a digest for each entry, and this store waits for all earlier ones.
+                uses.hasState = true;
+            }
             if (uses.isMixed || uses.admittedCount.get() > 1)
             {
                 uses.isMixed = true;
