@@ -151,12 +151,12 @@ final class FlatReader
         }
         final int length = bytes[at];
         final int after = at + 1 + length;
-        return (length > 0 ? after <= end && Input.isAscii(bytes, at + 1, length) : 0 == length && after < end) ?
+        return (length > 0 ? after <= end && Ascii.isAscii(bytes, at + 1, length) : 0 == length && after < end) ?
             after : UNUSUAL;
     }
 
     private static String getText(final byte[] bytes, final int at, final int after)
     {
-        return at == after ? "" : Input.ofAscii(bytes, at + 1, after - at - 1);
+        return at == after ? "" : Ascii.toString(bytes, at + 1, after - at - 1);
     }
 }

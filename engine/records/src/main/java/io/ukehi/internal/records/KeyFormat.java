@@ -39,20 +39,14 @@ final class KeyFormat
     static int putPlain(final String text, final byte[] target)
     {
         final int length = text.length();
-        if (length > target.length - Short.BYTES - Long.BYTES)
+        // A zero needs an escape.
+        if (length > target.length - Short.BYTES - Long.BYTES || !Ascii.narrow(text, 0, length, target, 0) ||
+            !Ascii.isAsciiWithoutZero(target, 0, length))
         {
             return Format.NOT_PLAIN;
         }
-        int allBits = 0;
-        for (int i = 0; i != length; i++)
-        {
-            final char c = text.charAt(i);
-            // Subtracting 1 also rules out a zero, which needs an escape.
-            allBits |= c | c - 1;
-            target[i] = (byte)c;
-        }
         Memory.putWord(target, length, END);
-        return 0 == allBits >>> 7 ? length + Short.BYTES : Format.NOT_PLAIN;
+        return length + Short.BYTES;
     }
 
     private static Coder ofRecord(final Shape.RecordOf shape, final String path)

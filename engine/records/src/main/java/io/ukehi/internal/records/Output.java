@@ -175,15 +175,7 @@ public final class Output
     {
         final int length = to - from;
         final int start = claim(length);
-        final byte[] target = bytes;
-        int allBits = 0;
-        for (int i = 0; i != length; i++)
-        {
-            final char c = text.charAt(from + i);
-            allBits |= c;
-            target[start + i] = (byte)c;
-        }
-        if (allBits >= 0x80)
+        if (!Ascii.narrow(text, from, to, bytes, start) || !Ascii.isAscii(bytes, start, length))
         {
             position = start;
             putCodePoints(text, from, to);

@@ -54,7 +54,7 @@ final class TextList extends AbstractList<String> implements RandomAccess, Seria
             }
         }
         // A length of more than one byte begins with a byte that is not ASCII either.
-        if (!Input.isAscii(source, first, length))
+        if (!Ascii.isAscii(source, first, length))
         {
             return null;
         }
@@ -74,7 +74,7 @@ final class TextList extends AbstractList<String> implements RandomAccess, Seria
         String text = texts[Objects.checkIndex(index, texts.length)];
         if (null == text)
         {
-            text = Input.ofAscii(bytes, starts[index] + 1, bytes[starts[index]]);
+            text = Ascii.toString(bytes, starts[index] + 1, bytes[starts[index]]);
             texts[index] = text;
         }
         return text;
