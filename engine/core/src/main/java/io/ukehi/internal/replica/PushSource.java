@@ -2,6 +2,7 @@ package io.ukehi.internal.replica;
 
 import io.ukehi.codecs.client.PushRecordEncoder;
 import io.ukehi.codecs.client.StreamCode;
+import io.ukehi.internal.bounded.Memory;
 import io.ukehi.internal.protocol.PushRequest;
 import io.ukehi.internal.statemachine.Branches;
 import io.ukehi.internal.statemachine.PushPacing;
@@ -381,8 +382,13 @@ public final class PushSource implements StreamSource
     private void put(final PushReader reader, final int at, final int recordLength)
     {
         records.checkLimit(at + recordLength);
-        records.putLong(at + recordLength - Long.BYTES, 0);
-        record.wrap(records, at).number(reader.number()).index(reader.index()).length(reader.length()).reserved(0);
-        records.putBytes(at + PushRecordEncoder.BLOCK_LENGTH, reader.buffer(), reader.offset(), reader.length());
+        final byte[] bytes = records.byteArray();
+        final int length = reader.length();
+        Memory.putWord(bytes, at + recordLength - Long.BYTES, 0);
+        Memory.putWord(bytes, at + PushRecordEncoder.numberEncodingOffset(), reader.number());
+        Memory.putWord(bytes, at + PushRecordEncoder.indexEncodingOffset(), reader.index());
+        // The reserved field is the upper half of this word.
+        Memory.putWord(bytes, at + PushRecordEncoder.lengthEncodingOffset(), length);
+        Memory.read(reader.buffer(), reader.offset(), bytes, at + PushRecordEncoder.BLOCK_LENGTH, length);
     }
 }

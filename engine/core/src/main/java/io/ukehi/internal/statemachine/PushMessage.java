@@ -2,6 +2,7 @@ package io.ukehi.internal.statemachine;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import io.ukehi.internal.bounded.Memory;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -54,7 +55,7 @@ final class PushMessage
         page.putLong(at + ID_OFFSET, stream.id, LITTLE_ENDIAN);
         page.putLong(at + NUMBER_OFFSET, number, LITTLE_ENDIAN);
         page.putLong(at + INDEX_OFFSET, index, LITTLE_ENDIAN);
-        page.putBytes(at + HEADER_LENGTH, buffer, offset, length);
+        Memory.copy(buffer, offset, page, at + HEADER_LENGTH, length);
     }
 
     static long next(final DirectBuffer page, final int at)

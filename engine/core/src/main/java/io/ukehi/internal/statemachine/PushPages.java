@@ -3,8 +3,9 @@ package io.ukehi.internal.statemachine;
 import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.os.DirectBuffers;
 import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Objects;
 import org.agrona.BitUtil;
-import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -29,12 +30,17 @@ final class PushPages
     /** In place of a message's length: the rest of the page is unused. */
     private static final int UNUSED = -1;
 
+    private static final int FIRST_RING_LENGTH = 64;
+
     private final int pageBits;
     private final int pageLength;
-    private final Long2ObjectHashMap<UnsafeBuffer> pages = new Long2ObjectHashMap<>();
     private final ArrayDeque<UnsafeBuffer> spares = new ArrayDeque<>();
+    /** A ring by the number of the page, from the first one that is held or kept. Released ones are null. */
+    private UnsafeBuffer[] pages = new UnsafeBuffer[FIRST_RING_LENGTH];
     /** Pages before this one have no kept messages. */
     private long firstPage;
+    /** The number after that of the newest page. */
+    private long endPage;
     /** Position of the oldest message; {@link #tail} if there is none. */
     long head;
     /** The end of the newest message. */
@@ -61,7 +67,12 @@ final class PushPages
     /** The page of a position. */
     UnsafeBuffer page(final long position)
     {
-        return pages.get(position >>> pageBits);
+        return pages[slotOf(position >>> pageBits)];
+    }
+
+    private int slotOf(final long number)
+    {
+        return (int)number & pages.length - 1;
     }
 
     /** The offset of a position in its page. */
@@ -88,11 +99,27 @@ final class PushPages
         }
         if (0 == offset(tail))
         {
-            pages.put(tail >>> pageBits, spares.isEmpty() ? newPage() : spares.pop());
+            addPage(tail >>> pageBits);
         }
         final long position = tail;
         tail += room;
         return position;
+    }
+
+    private void addPage(final long number)
+    {
+        final long oldest = heldFrom < heldTo ? Math.min(heldFrom, firstPage) : firstPage;
+        if (number - oldest >= pages.length)
+        {
+            final UnsafeBuffer[] more = new UnsafeBuffer[2 * Integer.highestOneBit(Math.toIntExact(number - oldest))];
+            for (long moved = oldest; moved < endPage; moved++)
+            {
+                more[(int)moved & more.length - 1] = pages[slotOf(moved)];
+            }
+            pages = more;
+        }
+        pages[slotOf(number)] = spares.isEmpty() ? newPage() : spares.pop();
+        endPage = number + 1;
     }
 
     /** Position of the message after another; {@link #tail} if there is none. */
@@ -160,10 +187,11 @@ final class PushPages
 
     private void addSpare(final long number)
     {
-        final UnsafeBuffer page = pages.remove(number);
-        if (null != page)
+        // A number that clear() has passed over has no page, and its slot may have a held one.
+        if (number < endPage && null != pages[slotOf(number)])
         {
-            spares.push(page);
+            spares.push(pages[slotOf(number)]);
+            pages[slotOf(number)] = null;
         }
     }
 
@@ -176,7 +204,7 @@ final class PushPages
     /** Frees all pages. Nobody reads a message afterwards. */
     void free()
     {
-        pages.values().forEach(DirectBuffers::free);
+        Arrays.stream(pages).filter(Objects::nonNull).forEach(DirectBuffers::free);
         spares.forEach(DirectBuffers::free);
     }
 }

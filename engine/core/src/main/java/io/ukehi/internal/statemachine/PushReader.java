@@ -105,7 +105,7 @@ public final class PushReader
     private boolean isWanted()
     {
         final int length = filter.capacity();
-        if (length() - filterOffset < length)
+        if (0 == length || length() - filterOffset < length)
         {
             return 0 == length;
         }

@@ -16,6 +16,7 @@ final class PushStream
 
     final int kind;
     final long id;
+    private final long idHash;
     /** Number of the last message, 0 before the first. */
     long last;
     /** Number of the newest dropped message, 0 if there is none. Exact only where numbers have gaps. */
@@ -29,12 +30,13 @@ final class PushStream
     {
         this.kind = kind;
         this.id = id;
+        this.idHash = XxHash64.hash(id + kind);
         this.last = last;
     }
 
     /** Its share of the digest. */
     long digest()
     {
-        return XxHash64.hash(XxHash64.hash(id + kind) + last);
+        return XxHash64.hash(idHash + last);
     }
 }

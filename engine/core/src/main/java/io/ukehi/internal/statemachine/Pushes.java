@@ -51,6 +51,8 @@ public final class Pushes
     final ArrayList<PushStream> streams = new ArrayList<>();
     private final Long2ObjectHashMap<PushStream> sessions = new Long2ObjectHashMap<>();
     private final Long2ObjectHashMap<PushStream> topics = new Long2ObjectHashMap<>();
+    /** The stream of the last message, which usually gets the next one too; null if there is none. */
+    private PushStream latest;
     private final int maxLength;
     private int limit = LIMIT_DEFAULT;
     private long keptBytes;
@@ -120,7 +122,7 @@ public final class Pushes
     long push(final long sessionId, final long index, final DirectBuffer buffer, final int offset, final int length)
     {
         checkLength(length);
-        PushStream stream = sessions.get(sessionId);
+        PushStream stream = stream(PushStream.SESSION, sessionId);
         if (null == stream)
         {
             stream = add(new PushStream(PushStream.SESSION, sessionId, 0));
@@ -139,7 +141,7 @@ public final class Pushes
         final long topic, final long index, final DirectBuffer buffer, final int offset, final int length)
     {
         checkLength(length);
-        PushStream stream = topics.get(topic);
+        PushStream stream = stream(PushStream.TOPIC, topic);
         if (null == stream)
         {
             if (topics.size() >= Services.MAX_TOPICS)
@@ -183,15 +185,19 @@ public final class Pushes
     private long send(
         final PushStream stream, final long index, final DirectBuffer buffer, final int offset, final int length)
     {
-        digest -= stream.digest();
+        if (latest != stream)
+        {
+            latest = stream;
+        }
+        digest -= mayBeUnequal ? 0 : stream.digest();
         stream.last++;
         if (hasGaps(stream))
         {
             stream.last = Math.max(stream.last, index * NUMBERS_PER_ENTRY + term * NUMBERS_PER_TERM);
         }
-        digest += stream.digest();
+        digest += mayBeUnequal ? 0 : stream.digest();
         store(stream, stream.last, index, buffer, offset, length);
-        while (keptBytes > limit && pages.after(pages.head) < pages.tail)
+        while (keptBytes > limit && pages.head != stream.lastPosition)
         {
             dropOldest();
         }
@@ -250,6 +256,7 @@ public final class Pushes
         if (null != stream)
         {
             streams.remove(stream);
+            latest = null;
             digest -= stream.digest();
         }
     }
@@ -265,7 +272,8 @@ public final class Pushes
     /** The messages to a session or of a topic; null before the first, and after the end of the session. */
     PushStream stream(final int kind, final long id)
     {
-        return (PushStream.SESSION == kind ? sessions : topics).get(id);
+        return null != latest && id == latest.id && kind == latest.kind ?
+            latest : (PushStream.SESSION == kind ? sessions : topics).get(id);
     }
 
     /** All messages of entries after this index are kept. */
@@ -297,6 +305,7 @@ public final class Pushes
         streams.clear();
         sessions.clear();
         topics.clear();
+        latest = null;
         limit(LIMIT_DEFAULT);
         keptBytes = 0;
         digest = 0;

@@ -51,4 +51,35 @@ class PushMemoryTest
         assertTrue(pages.size() <= 16, pages.size() + " pages");
         assertEquals(10, pages.stream().filter(page -> null == page.byteArray()).count(), "pages in direct memory");
     }
+
+    @Test
+    void shouldKeepTheFrozenMessagesWhenAnyNumberOfPagesFollowsThem()
+    {
+        final int length = 100;
+        for (int later = 0; later < 300; later++)
+        {
+            // Each message takes a page.
+            final Pushes small = new Pushes(length, 1);
+            small.limit(5 * length);
+            publishTo(small, 7, length);
+            final long digest = small.digest();
+            final SnapshotTask task = small.freeze();
+            publishTo(small, later, length);
+            small.load().onEnd();
+            publishTo(small, 2, length);
+
+            final Pushes loaded = new Pushes(length, 1);
+            assertTrue(task.doWork(KeptRecords.into(loaded.load())));
+            task.close();
+            assertEquals(digest, loaded.digest(), later + " later pages");
+        }
+    }
+
+    private void publishTo(final Pushes target, final int count, final int length)
+    {
+        for (int i = 0; i < count; i++)
+        {
+            target.publish(1, ++index, message, 0, length);
+        }
+    }
 }
