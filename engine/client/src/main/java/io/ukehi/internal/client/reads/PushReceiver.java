@@ -35,6 +35,8 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 public final class PushReceiver implements PushSubscription, StreamReceiver.Handler
 {
     private static final int WINDOW_LENGTH = 256 * 1024;
+    /** Replies wait for messages that have one order with them, so this window also limits the commands in flight. */
+    private static final int ORDERED_WINDOW_LENGTH = 1024 * 1024;
     private static final int PROGRESS_LENGTH = PushRecordDecoder.BLOCK_LENGTH + Long.BYTES;
     /** Requests without an answer, after which a member counts as one that knows no subscriptions. */
     private static final int MAX_UNANSWERED = 4;
@@ -105,7 +107,8 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
         next = from.number();
         sinceIndex = 0 == next ? nextIndex : 0;
         isProgressWanted = 0 != nextIndex;
-        receiver = new StreamReceiver(SourceKind.PUSH, (long)ordinal << Integer.SIZE, WINDOW_LENGTH, intervalNs, this);
+        receiver = new StreamReceiver(SourceKind.PUSH, (long)ordinal << Integer.SIZE,
+            null == held ? WINDOW_LENGTH : ORDERED_WINDOW_LENGTH, intervalNs, this);
         receiver.history(from.history());
         indexHistory = from.history();
         source = new UnsafeBuffer(new byte[FILTER_FIELD + filter.length]);
@@ -147,7 +150,7 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
     {
         nowNs = now;
         assumeHistory(ofLeader);
-        receiver.pause(isPaused || null != held && held.length() >= WINDOW_LENGTH);
+        receiver.pause(isPaused || null != held && held.length() >= ORDERED_WINDOW_LENGTH);
         if (isOfSession && newSessionId != sessionId)
         {
             // The messages of another session begin with 1.
