@@ -8,6 +8,7 @@ import io.aeron.driver.ThreadingMode;
 import io.ukehi.internal.aeron.driver.DriverLaunch;
 import io.ukehi.internal.aeron.driver.NamedDirectory;
 import io.ukehi.internal.aeron.version.AeronInternals;
+import io.ukehi.internal.aeron.version.AeronPart;
 import io.ukehi.internal.events.ErrorPrinter;
 import io.ukehi.internal.shm.DriverDirectory;
 import java.io.File;
@@ -39,6 +40,10 @@ final class BridgeDriver implements AutoCloseable
      * reports its own end.
      */
     private static final long LIVENESS_TIMEOUT_NS = TimeUnit.DAYS.toNanos(365);
+
+    /** The sleeps of the driver's executor. */
+    private static final long LEAST_REST_NS = TimeUnit.MICROSECONDS.toNanos(100);
+    private static final long LONGEST_REST_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final ClusteredServiceContainer.Context context;
     private final String directoryName;
@@ -106,11 +111,7 @@ final class BridgeDriver implements AutoCloseable
             {
                 directory = DriverDirectory.create(directoryName, NEEDED_LENGTH);
                 // Snapshots pass through this memory. No other user needs it, because its name is random.
-                driver = DriverLaunch.launch(new MediaDriver.Context()
-                    .threadingMode(ThreadingMode.SHARED).errorHandler(this::onDriverError)
-                    .counterValuesBufferLength(io.aeron.driver.Configuration.COUNTERS_VALUES_BUFFER_LENGTH_MIN)
-                    .clientLivenessTimeoutNs(LIVENESS_TIMEOUT_NS).publicationUnblockTimeoutNs(2 * LIVENESS_TIMEOUT_NS),
-                    directory, true);
+                driver = DriverLaunch.launch(driverContext(), directory, true);
             }
             context.aeronDirectoryName(null == driver ? directoryName : directory.name());
             final Aeron.Context client = new Aeron.Context().aeronDirectoryName(context.aeronDirectoryName());
@@ -122,6 +123,21 @@ final class BridgeDriver implements AutoCloseable
                 .errorHandler(context.errorHandler()).subscriberErrorHandler(RethrowingErrorHandler.INSTANCE)));
         }
         return context.aeron();
+    }
+
+    private MediaDriver.Context driverContext()
+    {
+        final MediaDriver.Context settings = new MediaDriver.Context()
+            .threadingMode(ThreadingMode.SHARED).errorHandler(this::onDriverError)
+            .counterValuesBufferLength(io.aeron.driver.Configuration.COUNTERS_VALUES_BUFFER_LENGTH_MIN)
+            .clientLivenessTimeoutNs(LIVENESS_TIMEOUT_NS).publicationUnblockTimeoutNs(2 * LIVENESS_TIMEOUT_NS);
+        if (AeronInternals.hasExecutor())
+        {
+            // It only opens channels. By default it wakes a thousand times a second, and displaces the node's thread.
+            AeronInternals.use(
+                AeronPart.EXECUTOR_IDLE, settings, new BackoffIdleStrategy(1, 1, LEAST_REST_NS, LONGEST_REST_NS));
+        }
+        return settings;
     }
 
     private void onDriverError(final Throwable error)

@@ -27,6 +27,8 @@ final class BridgeSession implements ClientSession, Outgoing.Target
     /** Cluster time at which an orphan ends; 0 if it has an owner, or was imported and no term has begun since. */
     long deadlineNs;
     boolean isClosing;
+    /** Whether the {@link BridgeState} has it. A service may keep a session after its end. */
+    boolean isOpen;
     private final ServiceHost host;
     private final long id;
     private final int responseStreamId;

@@ -96,6 +96,8 @@ final class BridgeState
     /** The same objects as above, for the path of a message, which must not box an id. */
     private final Long2ObjectHashMap<BridgeSession> byId = new Long2ObjectHashMap<>();
     private final Long2ObjectHashMap<BridgeSession> ofClients = new Long2ObjectHashMap<>();
+    /** The commands of a block have the same client. */
+    private BridgeSession latestOfClient;
     private final LongHashSet gatewayIds = new LongHashSet();
     /** By their ids, the positions at which pending timers were set since the last decision. */
     private Long2LongHashMap timerPositions = new Long2LongHashMap(UNKNOWN);
@@ -103,7 +105,9 @@ final class BridgeState
     /** The cluster's time in the service's unit. */
     long time()
     {
-        return timeUnit.convert(timeNs, TimeUnit.NANOSECONDS);
+        // TimeUnit would divide by a variable, which takes as long as the rest of a short message.
+        return TimeUnit.MILLISECONDS == timeUnit ? timeNs / 1_000_000 :
+            TimeUnit.MICROSECONDS == timeUnit ? timeNs / 1000 : timeUnit.convert(timeNs, TimeUnit.NANOSECONDS);
     }
 
     BridgeSession session(final long id)
@@ -114,13 +118,18 @@ final class BridgeState
     /** The session of a {@code UkehiClient}; null if it has none. */
     BridgeSession sessionOfClient(final long owner)
     {
-        return ofClients.get(owner);
+        if (null == latestOfClient || owner != latestOfClient.owner || !latestOfClient.isOpen)
+        {
+            latestOfClient = ofClients.get(owner);
+        }
+        return latestOfClient;
     }
 
     void add(final BridgeSession session)
     {
         sessions.add(session);
         byId.put(session.id(), session);
+        session.isOpen = true;
         if (!session.isOfGateway())
         {
             ofClients.put(session.owner, session);
@@ -132,6 +141,7 @@ final class BridgeState
         sessions.remove(session);
         closing.remove(session);
         byId.remove(session.id());
+        session.isOpen = false;
         if (!session.isOfGateway())
         {
             ofClients.remove(session.owner);
@@ -202,6 +212,7 @@ final class BridgeState
 
     void clear()
     {
+        sessions.forEach(session -> session.isOpen = false);
         sessions.clear();
         byId.clear();
         ofClients.clear();

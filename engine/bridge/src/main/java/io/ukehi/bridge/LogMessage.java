@@ -8,6 +8,7 @@ import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.logbuffer.Header;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
+import io.ukehi.internal.bounded.Memory;
 import java.nio.ByteBuffer;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
@@ -36,14 +37,18 @@ final class LogMessage
         {
             frame.wrap(new byte[BitUtil.findNextPositivePowerOfTwo(PAYLOAD_OFFSET + length)]);
         }
-        frame.putBytes(PAYLOAD_OFFSET, buffer, offset, length);
+        Memory.copy(buffer, offset, frame, PAYLOAD_OFFSET, length);
         frame.putInt(DataHeaderFlyweight.FRAME_LENGTH_FIELD_OFFSET, PAYLOAD_OFFSET + length, LITTLE_ENDIAN);
         frame.putByte(DataHeaderFlyweight.FLAGS_FIELD_OFFSET, FrameDescriptor.UNFRAGMENTED);
         frame.putShort(DataHeaderFlyweight.TYPE_FIELD_OFFSET, (short)HeaderFlyweight.HDR_TYPE_DATA, LITTLE_ENDIAN);
         frame.putInt(DataHeaderFlyweight.TERM_ID_FIELD_OFFSET, (int)(position >>> POSITION_BITS), LITTLE_ENDIAN);
         frame.putInt(
             DataHeaderFlyweight.TERM_OFFSET_FIELD_OFFSET, (int)position & (1 << POSITION_BITS) - 1, LITTLE_ENDIAN);
-        header.buffer(frame);
+        if (frame != header.buffer())
+        {
+            // The garbage collector makes the store cost more than the comparison.
+            header.buffer(frame);
+        }
         return frame;
     }
 }

@@ -1,5 +1,7 @@
 package io.ukehi.bridge;
 
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
 import io.aeron.Aeron;
 import io.aeron.Image;
 import io.aeron.cluster.client.AeronCluster;
@@ -13,6 +15,7 @@ import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.ukehi.internal.aeron.version.AeronInternals;
+import io.ukehi.internal.bounded.Memory;
 import io.ukehi.internal.checksum.XxHash64;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Services;
@@ -36,6 +39,9 @@ final class ServiceHost implements AutoCloseable
 {
     private static final int FRAME = DataHeaderFlyweight.HEADER_LENGTH;
     private static final int HEADER = AeronCluster.SESSION_HEADER_LENGTH;
+    /** The beginning of that header, which is the same for all messages. */
+    private static final long HEADER_WORD = new SessionMessageHeaderEncoder()
+        .wrapAndApplyHeader(new UnsafeBuffer(new byte[HEADER]), 0, new MessageHeaderEncoder()).buffer().getLong(0);
 
     /** The bridge warns after each so many bytes of log without a snapshot. */
     private static final long LONG_LOG_LENGTH = 4L << 30;
@@ -57,8 +63,6 @@ final class ServiceHost implements AutoCloseable
     private final Outgoing outgoing;
     private final LogMessage message = new LogMessage();
     private final ExpandableArrayBuffer egress = new ExpandableArrayBuffer();
-    private final MessageHeaderEncoder messageHeader = new MessageHeaderEncoder();
-    private final SessionMessageHeaderEncoder sessionHeader = new SessionMessageHeaderEncoder();
     private final Runnable claimsFinisher;
     private long warningPosition = LONG_LOG_LENGTH;
     /** Null before its start. */
@@ -330,8 +334,11 @@ final class ServiceHost implements AutoCloseable
 
     private void putSessionHeader(final MutableDirectBuffer buffer, final int offset, final long sessionId)
     {
-        sessionHeader.wrapAndApplyHeader(buffer, offset, messageHeader)
-            .leadershipTermId(state.term).clusterSessionId(sessionId).timestamp(state.time());
+        final int at = offset + MessageHeaderEncoder.ENCODED_LENGTH;
+        buffer.putLong(offset, HEADER_WORD);
+        buffer.putLong(at + SessionMessageHeaderEncoder.leadershipTermIdEncodingOffset(), state.term, LITTLE_ENDIAN);
+        buffer.putLong(at + SessionMessageHeaderEncoder.clusterSessionIdEncodingOffset(), sessionId, LITTLE_ENDIAN);
+        buffer.putLong(at + SessionMessageHeaderEncoder.timestampEncodingOffset(), state.time(), LITTLE_ENDIAN);
     }
 
     private void event(final Runnable call)
@@ -408,14 +415,14 @@ final class ServiceHost implements AutoCloseable
         {
             state.traffic = XxHash64.hash(buffer, offset, length, state.traffic + session.id());
         }
-        if (session != state.session(session.id()))
+        if (!session.isOpen)
         {
             return;
         }
         if (session.isOfGateway())
         {
             putSessionHeader(egress, 0, session.id());
-            egress.putBytes(HEADER, buffer, offset, length);
+            Memory.copy(buffer, offset, egress, HEADER, length);
             services.push(session.owner, egress, 0, HEADER + length);
         }
         else

@@ -251,7 +251,7 @@ final class SessionRouter
     /** Ends a session, unless it is null or has ended. */
     void end(final BridgeSession session, final CloseReason reason)
     {
-        if (null == session || session != state.session(session.id()))
+        if (null == session || !session.isOpen)
         {
             return;
         }
