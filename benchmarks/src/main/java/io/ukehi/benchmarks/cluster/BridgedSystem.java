@@ -8,8 +8,10 @@ import io.ukehi.bridge.ServiceBridge;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.cli.load.EchoClient;
 import io.ukehi.internal.cli.load.EchoListener;
+import io.ukehi.internal.cli.load.LoadClient;
 import io.ukehi.internal.client.link.Member;
 import io.ukehi.node.UkehiNode;
+import java.time.Duration;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
@@ -23,6 +25,7 @@ final class BridgedSystem implements EchoSystem
     static final String GATEWAY = "ukehi-gateway";
 
     private static final int INGRESS_PORT = 2;
+    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
 
     private final UkehiSystem ukehi;
 
@@ -51,6 +54,22 @@ final class BridgedSystem implements EchoSystem
             .snapshotChannel("aeron:ipc?term-length=64k");
         return UkehiNode.launch(ukehi.memberContext(settings, memberId)
             .stateMachine(new ServiceBridge(memberId, AeronClusterSystem.EchoService::new, service)))::close;
+    }
+
+    /**
+     * Like Aeron Cluster, the bridge takes a snapshot only on request. A log that only grows takes new memory for each
+     * of its pages, which the other side does not, because its old log is deleted at the same moments.
+     */
+    @Override
+    public void deleteOldLog(final ClusterSettings settings)
+    {
+        try (UkehiClient operator = UkehiClient.connect(LoadClient.configure(UkehiSystem.clientContext(settings))))
+        {
+            for (int id = 1; id <= settings.nodes(); id++)
+            {
+                operator.takeSnapshot(id, ANSWER_TIMEOUT);
+            }
+        }
     }
 
     @Override
