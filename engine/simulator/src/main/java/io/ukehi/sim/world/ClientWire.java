@@ -32,8 +32,9 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  */
 final class ClientWire
 {
-    /** The credit with which a client begins each subscription. */
+    /** The credit with which a client begins a subscription, and one that has one order with the replies. */
     private static final int WINDOW_LENGTH = 256 * 1024;
+    private static final int ORDERED_WINDOW_LENGTH = 1024 * 1024;
 
     private static final int HEADER_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH;
 
@@ -44,6 +45,8 @@ final class ClientWire
     /** Of the last command that the client has sent. */
     private long sentClientId;
     private long sentSessionId;
+    /** The subscription with the wider window; -1 if there is none. */
+    private long orderedId = -1;
     private final SimWorld world;
     private final User user;
     private final SimRandom random;
@@ -141,10 +144,18 @@ final class ClientWire
         {
             subscribedSessionId = message.getLong(subscribe.limit() + Long.BYTES, LITTLE_ENDIAN);
         }
-        if (isShortOfCredit && subscribe.credit() >= WINDOW_LENGTH && !world.isHealed())
+        if (SourceKind.PUSH == subscribe.source() && message.capacity() > subscribe.limit())
+        {
+            // The next client of this user begins its ids anew.
+            final long id = subscribe.subscriptionId();
+            orderedId = PushRequest.SESSION_WITH_PROGRESS == message.getInt(subscribe.limit(), LITTLE_ENDIAN) ? id :
+                id == orderedId ? -1 : orderedId;
+        }
+        final int window = orderedId == subscribe.subscriptionId() ? ORDERED_WINDOW_LENGTH : WINDOW_LENGTH;
+        if (isShortOfCredit && subscribe.credit() >= window && !world.isHealed())
         {
             new SubscribeEncoder().wrap(message, HEADER_LENGTH)
-                .credit(subscribe.credit() - WINDOW_LENGTH + 1 + random.nextInt(600));
+                .credit(subscribe.credit() - window + 1 + random.nextInt(600));
             seal.seal(message, 0, message.capacity());
         }
     }
