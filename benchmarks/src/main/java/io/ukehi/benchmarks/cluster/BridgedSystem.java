@@ -11,7 +11,10 @@ import io.ukehi.internal.cli.load.EchoListener;
 import io.ukehi.internal.cli.load.LoadClient;
 import io.ukehi.internal.client.link.Member;
 import io.ukehi.node.UkehiNode;
+import io.ukehi.raft.AdminOutcome;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
@@ -25,7 +28,8 @@ final class BridgedSystem implements EchoSystem
     static final String GATEWAY = "ukehi-gateway";
 
     private static final int INGRESS_PORT = 2;
-    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final UkehiSystem ukehi;
 
@@ -65,9 +69,22 @@ final class BridgedSystem implements EchoSystem
     {
         try (UkehiClient operator = UkehiClient.connect(LoadClient.configure(UkehiSystem.clientContext(settings))))
         {
+            // A member that refuses keeps its log this time.
+            final long[] indexes = new long[1 + settings.nodes()];
             for (int id = 1; id <= settings.nodes(); id++)
             {
-                operator.takeSnapshot(id, ANSWER_TIMEOUT);
+                final long index = operator.status(id, TIMEOUT).appliedIndex();
+                indexes[id] = AdminOutcome.STARTED == operator.takeSnapshot(id, TIMEOUT) ? index : 0;
+            }
+            // The snapshots would otherwise fall into the turn.
+            final long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
+            for (int id = 1; id <= settings.nodes(); id++)
+            {
+                while (operator.status(id, TIMEOUT).snapshots().index() < indexes[id] &&
+                    System.nanoTime() - deadlineNs < 0)
+                {
+                    LockSupport.parkNanos(POLL_NS);
+                }
             }
         }
     }
