@@ -78,13 +78,13 @@ public final class Memory
         UnsafeApi.putLong(addressIn(block, offset, Long.BYTES), value);
     }
 
-    /** As {@link #getLong}. */
+    /** As {@link #getLong(UnsafeBuffer, int)}. */
     public static int getInt(final UnsafeBuffer block, final int offset)
     {
         return UnsafeApi.getInt(addressIn(block, offset, Integer.BYTES));
     }
 
-    /** As {@link #putLong}. */
+    /** As {@link #putLong(UnsafeBuffer, int, long)}. */
     public static void putInt(final UnsafeBuffer block, final int offset, final int value)
     {
         UnsafeApi.putInt(addressIn(block, offset, Integer.BYTES), value);
@@ -261,6 +261,33 @@ public final class Memory
     public static long addressOf(final UnsafeBuffer block, final int offset)
     {
         return addressIn(block, offset, Long.BYTES);
+    }
+
+    /**
+     * As {@link #addressOf(UnsafeBuffer, int)}, for one of more blocks than the CPU's cache has room for as objects.
+     *
+     * @param addresses where each block begins.
+     */
+    public static long addressOf(final UnsafeBuffer[] blocks, final long[] addresses, final int which, final int offset)
+    {
+        if (IS_CHECKED)
+        {
+            check(blocks[which], offset, Long.BYTES);
+        }
+        return addresses[which] + offset;
+    }
+
+    /** As {@link #getLong(UnsafeBuffer, int)}, for such a block. */
+    public static long getLong(final UnsafeBuffer[] blocks, final long[] addresses, final int which, final int offset)
+    {
+        return UnsafeApi.getLong(addressOf(blocks, addresses, which, offset));
+    }
+
+    /** As {@link #putLong(UnsafeBuffer, int, long)}, for such a block. */
+    public static void putLong(
+        final UnsafeBuffer[] blocks, final long[] addresses, final int which, final int offset, final long value)
+    {
+        UnsafeApi.putLong(addressOf(blocks, addresses, which, offset), value);
     }
 
     /**

@@ -2,7 +2,6 @@ package io.ukehi.internal.os;
 
 import io.ukehi.internal.bounded.Memory;
 import java.util.Arrays;
-import org.agrona.UnsafeApi;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -29,28 +28,19 @@ public final class Shards
     /** Reads a number of a shard's block, in the machine's byte order. */
     public long getLong(final int shard, final int offset)
     {
-        return UnsafeApi.getLong(addressOf(shard, offset));
+        return Memory.getLong(blocks, addresses, shard, offset);
     }
 
     /** Writes a number into a shard's block, in the machine's byte order. */
     public void putLong(final int shard, final int offset, final long value)
     {
-        UnsafeApi.putLong(addressOf(shard, offset), value);
+        Memory.putLong(blocks, addresses, shard, offset, value);
     }
 
     /** Where a number lies, for {@link Memory#fetch(long[], int)}. */
     public long addressOf(final int shard, final int offset)
     {
-        if (Memory.IS_CHECKED)
-        {
-            check(shard, offset);
-        }
-        return addresses[shard] + offset;
-    }
-
-    private void check(final int shard, final int offset)
-    {
-        Memory.addressOf(blocks[shard], offset);
+        return Memory.addressOf(blocks, addresses, shard, offset);
     }
 
     /**

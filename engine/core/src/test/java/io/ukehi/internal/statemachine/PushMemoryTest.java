@@ -65,6 +65,8 @@ class PushMemoryTest
             final long digest = small.digest();
             final SnapshotTask task = small.freeze();
             publishTo(small, later, length);
+            // The second load passes over a number that never gets a page.
+            small.load().onEnd();
             small.load().onEnd();
             publishTo(small, 2, length);
 
