@@ -8,8 +8,13 @@ import io.ukehi.bridge.ServiceBridge;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.cli.load.EchoClient;
 import io.ukehi.internal.cli.load.EchoListener;
+import io.ukehi.internal.cli.load.LoadClient;
 import io.ukehi.internal.client.link.Member;
 import io.ukehi.node.UkehiNode;
+import io.ukehi.raft.AdminOutcome;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
@@ -23,6 +28,8 @@ public final class BridgedSystem implements EchoSystem
     static final String GATEWAY = "ukehi-gateway";
 
     private static final int INGRESS_PORT = 2;
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final UkehiSystem ukehi;
 
@@ -56,6 +63,35 @@ public final class BridgedSystem implements EchoSystem
         final ClusteredServiceContainer.Context service = new ClusteredServiceContainer.Context()
             .snapshotChannel("aeron:ipc?term-length=64k");
         return new ServiceBridge(memberId, AeronClusterSystem.EchoService::new, service);
+    }
+
+    /**
+     * Like Aeron Cluster, the bridge takes a snapshot only on request. A log that only grows takes new memory for each
+     * of its pages, which the other side does not, because its old log is deleted at the same moments.
+     */
+    @Override
+    public void deleteOldLog(final ClusterSettings settings)
+    {
+        try (UkehiClient operator = UkehiClient.connect(LoadClient.configure(UkehiSystem.clientContext(settings))))
+        {
+            // A member that refuses keeps its log this time.
+            final long[] indexes = new long[1 + settings.nodes()];
+            for (int id = 1; id <= settings.nodes(); id++)
+            {
+                final long index = operator.status(id, TIMEOUT).appliedIndex();
+                indexes[id] = AdminOutcome.STARTED == operator.takeSnapshot(id, TIMEOUT) ? index : 0;
+            }
+            // The snapshots would otherwise fall into the turn.
+            final long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
+            for (int id = 1; id <= settings.nodes(); id++)
+            {
+                while (operator.status(id, TIMEOUT).snapshots().index() < indexes[id] &&
+                    System.nanoTime() - deadlineNs < 0)
+                {
+                    LockSupport.parkNanos(POLL_NS);
+                }
+            }
+        }
     }
 
     @Override
