@@ -50,7 +50,7 @@ class RelayMessagesTest extends RelayFixture
                 services.publish(RelayProgram.TOPIC, buffer, offset, length);
                 return;
             }
-            for (int i = 0; i < 150; i++)
+            for (int i = 0; i < 450; i++)
             {
                 services.push(header.sessionId(), new UnsafeBuffer(bytesOf(LONG)), 0, LONG.length());
             }
@@ -61,7 +61,7 @@ class RelayMessagesTest extends RelayFixture
     @Override
     NodeContext settings(final NodeContext context)
     {
-        return context.stateMachine(new Publisher()).pushRetention(1024 * 1024).sessionTimeout(Duration.ofMinutes(1));
+        return context.stateMachine(new Publisher()).pushRetention(3 << 20).sessionTimeout(Duration.ofMinutes(1));
     }
 
     private static byte[] bytesOf(final String text)
@@ -127,7 +127,7 @@ class RelayMessagesTest extends RelayFixture
         final RelayProgram program = attach(0, "resumed 0");
         program.subscribe(1, Source.TOPIC, 0, 1, 0);
         program.expect("#1 STARTED 1");
-        publish(LONG, 600);
+        publish(LONG, 1200);
 
         long next = 1;
         String line = program.next();
@@ -135,7 +135,7 @@ class RelayMessagesTest extends RelayFixture
         {
             assertTrue(++next < 150, "the relay has taken more than its window");
         }
-        for (next = Long.parseLong(line.replace("#1 MISSED ", "")); next <= 600; next++)
+        for (next = Long.parseLong(line.replace("#1 MISSED ", "")); next <= 1200; next++)
         {
             program.expect("#1 " + next + " " + LONG);
         }
@@ -151,7 +151,7 @@ class RelayMessagesTest extends RelayFixture
         // The messages exceed the program's stream and the relay's window, so some still wait when it is detached.
         await(() -> relay.log.stream().anyMatch(line -> line.contains("has closed its session")));
         assertEquals(
-            IntStream.rangeClosed(1, 150).mapToObj(number -> "#1 " + number + " " + LONG).toList(),
+            IntStream.rangeClosed(1, 450).mapToObj(number -> "#1 " + number + " " + LONG).toList(),
             Stream.generate(program::next).takeWhile(line -> !line.startsWith("CLUSTER_LOST"))
                 .filter(line -> line.startsWith("#")).toList());
     }

@@ -100,7 +100,7 @@ class SessionOrderTest extends RelayFixture
             for (int id = 1, number = 0; id <= 2000; id++)
             {
                 // Some commands send more than the client takes at once.
-                final int count = 0 == id % 500 ? 1000 : id % 3;
+                final int count = 0 == id % 500 ? 4000 : id % 3;
                 final UnsafeBuffer command = new UnsafeBuffer(command(count));
                 while (client.offer(command, 0, command.capacity()) < 0)
                 {
@@ -152,7 +152,7 @@ class SessionOrderTest extends RelayFixture
                 heard.add("m" + number);
                 own.getFirst().close();
             }));
-            client.request(command(1000));
+            client.request(command(4000));
             client.request(command(1));
             assertEquals(List.of("m1"), heard);
         }
