@@ -87,7 +87,7 @@ class HelperIdleTest
         final AtomicInteger begun = new AtomicInteger();
         final AtomicInteger noticed = new AtomicInteger();
         final HelperIdle idle = new HelperIdle(
-            () -> 0, 1, () -> begun.get() == noticed.get() ? TimeUnit.HOURS.toNanos(1) : 1, () -> false, () -> {});
+            0, () -> 0, 1, () -> begun.get() == noticed.get() ? TimeUnit.HOURS.toNanos(1) : 1, () -> false, () -> {});
         final Thread helper = new Thread(() ->
         {
             while (noticed.get() < HANDOVERS)
@@ -116,7 +116,8 @@ class HelperIdleTest
     {
         final AtomicInteger waiting = new AtomicInteger();
         final AtomicLong pauseNs = new AtomicLong(TimeUnit.HOURS.toNanos(1));
-        final HelperIdle idle = new HelperIdle(pauseNs::get, 1, () -> 1, () -> waiting.get() > 0, () -> {});
+        final HelperIdle idle = new HelperIdle(
+            0, pauseNs::get, 1, () -> 1, () -> waiting.get() > 0, () -> {});
         idle.idle(1);
         waiting.set(1);
         final Thread helper = new Thread(() -> idle.idle(1));
