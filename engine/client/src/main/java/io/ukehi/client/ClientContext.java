@@ -188,9 +188,9 @@ public final class ClientContext
      * endpoint uses that member's driver for IPC, and starts its own for the other members. With false it reaches all
      * members through the one driver, and none while that is down.
      * <p>
-     * The clients of one process share the driver that the first of them has started, if they have the same endpoints
-     * and the same certificate. One that names a directory or a port for replies, or runs the driver on its own thread,
-     * shares none.
+     * The clients of one process share the driver that the first of them has started, if they have the same endpoints,
+     * response channel and security directory. With security they also need the same error handler. One that names a
+     * directory or a port for replies, or runs the driver on its own thread, shares none.
      */
     public ClientContext embeddedDriver(final boolean value)
     {

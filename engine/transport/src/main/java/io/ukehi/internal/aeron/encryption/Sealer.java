@@ -143,7 +143,7 @@ final class Sealer
         {
             return DropReason.REPEATED;
         }
-        final PartJoiner parts = isMembersOnly ? partsOfMembers : partsOfClients;
+        final PartJoiner parts = isMembersOnly || null == partsOfClients ? partsOfMembers : partsOfClients;
         final PartJoiner.Slot whole = 1 == DatagramKey.partCountAt(received, at) ?
             message.begin(received, at, length) : parts.add(received, at, length, isMembersOnly ? null : key.sender);
         // With parts from earlier reads, the frames may be too many for the caller's buffer. They are lost then.

@@ -57,8 +57,8 @@ public final class GatheringSocket
     /** The kernel splits every longer write into datagrams of this length, also a single datagram; 0 for none. */
     private int splitLength;
     private int pauseCount;
-    /** Whether a socket that seals was full. Each attempt seals anew, so only one datagram tries it. */
-    private boolean isProbing;
+    /** Whether a socket that seals was full. Each attempt seals anew, so the rest of what waits goes one by one. */
+    private boolean wasFull;
 
     /** @param onWaiting is called when a datagram begins to wait, and must soon {@link #flush()}. */
     public GatheringSocket(final Socket socket, final Consumer<GatheringSocket> onWaiting)
@@ -89,6 +89,7 @@ public final class GatheringSocket
                 return Math.max(0, sendAlone(datagram));
             }
             termBuffer = datagram;
+            wasFull = false;
             begin = position;
             limit = position + length *
                 Math.clamp(UdpOffload.MAX_LENGTH / (length + socket.overhead()), 1, UdpOffload.MAX_DATAGRAMS);
@@ -121,11 +122,11 @@ public final class GatheringSocket
     {
         while (null != termBuffer)
         {
-            final boolean isTogether = 0 == pauseCount && !isProbing && end - begin > datagramLength;
+            final boolean isTogether = 0 == pauseCount && !wasFull && end - begin > datagramLength;
             final int length = isTogether ? end - begin : Math.min(datagramLength, end - begin);
             termBuffer.limit(begin + length).position(begin);
             final int sent = isTogether ? sendTogether() : sendAlone(termBuffer);
-            isProbing = 0 == sent && socket.overhead() > 0;
+            wasFull |= 0 == sent && socket.overhead() > 0;
             if (0 == sent)
             {
                 return false;

@@ -280,6 +280,16 @@ class SealerTest
     }
 
     @Test
+    void shouldOpenPartsAtTheSendingSocketOfAClient()
+    {
+        final byte[] frames = randomBytes(2 * MTU);
+        buffer.clear();
+        Arrays.stream(parts(member, member.keyring.partner(1), frames, MTU)).forEach(buffer::put);
+
+        assertTrue(clients[0].sealer.open(buffer, ANY_PORT, false, System.nanoTime()));
+    }
+
+    @Test
     void shouldSealOnlyOneDatagramForEachAttemptAtAFullSocket()
     {
         final Endpoint endpoint = new Endpoint(clients[0], member.ownAddress());
