@@ -360,8 +360,10 @@ class SealerTest
             return send(2 * MTU).getFirst()[4] > 1;
         }
 
+        /** Leaves room in the socket from now on, because a full one makes the datagrams go one by one. */
         void passTrial()
         {
+            fullCount = 0;
             for (int count = 0; count < SealedSends.TRIAL_COUNT; count += 32)
             {
                 assertEquals(1, send(32 * MTU).getFirst()[4], "after " + count);
@@ -410,6 +412,7 @@ class SealerTest
         {
             endpoint.passTrial();
         }
+        endpoint.fullCount = -1;
         for (int i = 0; i < 100; i++)
         {
             final byte[] frames = randomBytes(32 * (1 + random.nextInt(endpoint.term.capacity() / 32)));
