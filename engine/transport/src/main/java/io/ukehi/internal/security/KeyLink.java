@@ -20,6 +20,10 @@ import org.agrona.CloseHelper;
 public final class KeyLink
 {
     private static final long SILENCE_NS = SECONDS.toNanos(2);
+    /** A driver sends on each link once a second, so after a longer gap this process has stood still. */
+    private static final long OWN_PAUSE_NS = MILLISECONDS.toNanos(1_250);
+    /** The member's datagrams may then still wait in the socket, so its silence means nothing for so long. */
+    static final long CATCH_UP_NS = MILLISECONDS.toNanos(200);
     /** A connection that is refused costs little. */
     private static final long CONNECT_PAUSE_NS = MILLISECONDS.toNanos(100);
     private static final long HANDSHAKE_PAUSE_NS = SECONDS.toNanos(1);
@@ -32,6 +36,8 @@ public final class KeyLink
     private final Map<InetSocketAddress, String> problems;
     private volatile Partner partner;
     private volatile long heardNs = System.nanoTime();
+    private long sentNs = heardNs;
+    private long resumedNs = heardNs - CATCH_UP_NS;
     /** Hands the fields below from the driver's thread to the asking one, and back. */
     volatile boolean isAsking;
     volatile boolean isClosed;
@@ -68,13 +74,16 @@ public final class KeyLink
     /** Driver's thread, before each datagram: begins a key exchange if one is due. */
     public void onSend(final InetSocketAddress address, final long nowNs)
     {
+        resumedNs = nowNs - sentNs > OWN_PAUSE_NS ? nowNs : resumedNs;
+        sentNs = nowNs;
         if (isAsking || nowNs - nextAskNs < 0)
         {
             return;
         }
         final Partner known = partner();
-        if (null == known || known.needsKeys(nowNs, keyring.renewalNs) || nowNs - heardNs > SILENCE_NS ||
-            exchangedRound != keyring.round.get())
+        final boolean isSilent = nowNs - heardNs > SILENCE_NS;
+        if (null == known || known.needsKeys(nowNs, keyring.renewalNs) || exchangedRound != keyring.round.get() ||
+            isSilent && nowNs - resumedNs >= CATCH_UP_NS)
         {
             isAsking = true;
             if (!hasAsked && !keyring.isMember())
@@ -95,7 +104,7 @@ public final class KeyLink
                 onNoThread(address, ex, nowNs);
             }
         }
-        else
+        else if (!isSilent)
         {
             // The member has only been silent for a while.
             isFailing = false;

@@ -259,6 +259,20 @@ class KeyExchangeTest
     }
 
     @Test
+    void shouldNotTakeItsOwnPauseForTheSilenceOfTheMember()
+    {
+        link = new KeyLink(client, false, problems);
+        assertFalse(hasWarnedAt(0));
+        port.close();
+        link.onSend(port.address(), at(10));
+        await(() -> !link.isAsking);
+        assertEquals(Map.of(), problems);
+
+        link.onSend(port.address(), at(11));
+        await(() -> !problems.isEmpty());
+    }
+
+    @Test
     void shouldAskLaterWhenNoThreadCanBeStarted()
     {
         final ThreadFactory threads = client.workers.getThreadFactory();
@@ -362,6 +376,7 @@ class KeyExchangeTest
     private boolean hasWarnedAt(final int seconds)
     {
         link.onSend(port.address(), at(seconds));
+        link.onSend(port.address(), at(seconds) + KeyLink.CATCH_UP_NS);
         await(() -> !link.isAsking);
         return warnings.stream().anyMatch(warning -> warning.startsWith("no keys from"));
     }
