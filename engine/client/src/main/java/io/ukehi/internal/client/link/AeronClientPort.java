@@ -189,8 +189,7 @@ public final class AeronClientPort implements ClientPort
     /** The stream for replies to an address of this machine. It may not be open yet. */
     private ReplyStream streamAt(final InetAddress local)
     {
-        final String own = responseAddress.listenChannelAt(local);
-        final String channel = link.isDriverShared() ? ResponseAddress.onSharedSocket(own) : own;
+        final String channel = responseAddress.listenChannelAt(local);
         for (final ReplyStream stream : streams)
         {
             if (stream.channel.equals(channel))
@@ -199,7 +198,8 @@ public final class AeronClientPort implements ClientPort
             }
         }
         streams = Arrays.copyOf(streams, streams.length + 1);
-        streams[streams.length - 1] = new ReplyStream(link.aeron(), channel, responseStreamId, receiver);
+        streams[streams.length - 1] =
+            new ReplyStream(link.aeron(), channel, link.isDriverShared(), responseStreamId, receiver);
         return streams[streams.length - 1];
     }
 

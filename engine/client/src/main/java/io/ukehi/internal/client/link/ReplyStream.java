@@ -34,6 +34,8 @@ final class ReplyStream implements AutoCloseable
 {
     final String channel;
     final int streamId;
+    /** The channel as the media driver gets it. */
+    private final String driverChannel;
     private final Aeron aeron;
     private final FragmentReceiver receiver;
     private final ControlledFragmentHandler fragments = this::onFragment;
@@ -49,10 +51,16 @@ final class ReplyStream implements AutoCloseable
     private Subscription subscription;
 
     /** Does not subscribe yet. */
-    ReplyStream(final Aeron aeron, final String channel, final int streamId, final FragmentReceiver receiver)
+    ReplyStream(
+        final Aeron aeron,
+        final String channel,
+        final boolean isSocketShared,
+        final int streamId,
+        final FragmentReceiver receiver)
     {
         this.aeron = aeron;
         this.channel = channel;
+        driverChannel = isSocketShared ? ResponseAddress.onSharedSocket(channel) : channel;
         this.streamId = streamId;
         this.receiver = receiver;
         line = new ImageLine(aeron, (image, limit) -> image.controlledPoll(fragments, limit));
@@ -64,8 +72,8 @@ final class ReplyStream implements AutoCloseable
      */
     static ReplyStream overIpc(final Aeron aeron, final FragmentReceiver receiver)
     {
-        return new ReplyStream(
-            aeron, CommonContext.IPC_CHANNEL, GroupStreams.chooseForClient(ThreadLocalRandom.current()), receiver);
+        final int streamId = GroupStreams.chooseForClient(ThreadLocalRandom.current());
+        return new ReplyStream(aeron, CommonContext.IPC_CHANNEL, false, streamId, receiver);
     }
 
     /** Subscribes unless it is open, and waits for the media driver. */
@@ -75,7 +83,7 @@ final class ReplyStream implements AutoCloseable
         {
             try
             {
-                subscription = aeron.addSubscription(channel, streamId, this::onImage, this::onImageLost);
+                subscription = aeron.addSubscription(driverChannel, streamId, this::onImage, this::onImageLost);
                 dropIfClosing();
             }
             catch (final RegistrationException ex)
@@ -107,7 +115,7 @@ final class ReplyStream implements AutoCloseable
         {
             if (null == subscription && Aeron.NULL_VALUE == registrationId)
             {
-                registrationId = aeron.asyncAddSubscription(channel, streamId, this::onImage, this::onImageLost);
+                registrationId = aeron.asyncAddSubscription(driverChannel, streamId, this::onImage, this::onImageLost);
             }
             if (null == subscription && null != (subscription = aeron.getSubscription(registrationId)))
             {
