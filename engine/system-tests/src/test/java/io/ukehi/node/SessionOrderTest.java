@@ -99,8 +99,8 @@ class SessionOrderTest extends RelayFixture
             listen(client);
             for (int id = 1, number = 0; id <= 2000; id++)
             {
-                // Some commands send more than the client takes at once.
-                final int count = 0 == id % 500 ? 4000 : id % 3;
+                // Some commands send more than the client takes at once, but all together fit into the retention.
+                final int count = 0 == id % 500 ? 3000 : id % 3;
                 final UnsafeBuffer command = new UnsafeBuffer(command(count));
                 while (client.offer(command, 0, command.capacity()) < 0)
                 {
