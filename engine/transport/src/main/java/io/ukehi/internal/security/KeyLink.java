@@ -74,7 +74,8 @@ public final class KeyLink
     /** Driver's thread, before each datagram: begins a key exchange if one is due. */
     public void onSend(final InetSocketAddress address, final long nowNs)
     {
-        resumedNs = nowNs - sentNs > OWN_PAUSE_NS ? nowNs : resumedNs;
+        // Only one pause excuses a silence, or a client that is seldom polled would never ask.
+        resumedNs = nowNs - sentNs > OWN_PAUSE_NS && heardNs - resumedNs >= 0 ? nowNs : resumedNs;
         sentNs = nowNs;
         if (isAsking || nowNs - nextAskNs < 0)
         {

@@ -259,7 +259,7 @@ class KeyExchangeTest
     }
 
     @Test
-    void shouldNotTakeItsOwnPauseForTheSilenceOfTheMember()
+    void shouldExcuseTheSilenceOfTheMemberByOnePauseOfItsOwn()
     {
         link = new KeyLink(client, false, problems);
         assertFalse(hasWarnedAt(0));
@@ -268,7 +268,7 @@ class KeyExchangeTest
         await(() -> !link.isAsking);
         assertEquals(Map.of(), problems);
 
-        link.onSend(port.address(), at(11));
+        link.onSend(port.address(), at(12));
         await(() -> !problems.isEmpty());
     }
 
