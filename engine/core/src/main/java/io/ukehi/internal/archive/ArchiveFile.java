@@ -29,7 +29,7 @@ public record ArchiveFile(long first, long last, long timeNs, int crc)
     /** The empty state before entry 1, which needs no file. */
     public static final ArchiveFile ORIGIN = new ArchiveFile(1, 0, 0, 0);
 
-    static final Comparator<ArchiveFile> BY_FIRST =
+    public static final Comparator<ArchiveFile> BY_FIRST =
         Comparator.comparingLong(ArchiveFile::first).thenComparingLong(ArchiveFile::last);
 
     private static final Pattern NAME =
@@ -38,18 +38,18 @@ public record ArchiveFile(long first, long last, long timeNs, int crc)
     private static final DateTimeFormatter HOUR_FORMAT =
         DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-    static ArchiveFile of(final SnapshotManifest snapshot)
+    public static ArchiveFile of(final SnapshotManifest snapshot)
     {
         return new ArchiveFile(snapshot.index() + 1, snapshot.index(), snapshot.clusterTimeNs(), snapshot.frameCrc());
     }
 
-    static ArchiveFile of(final long first, final LogTail last)
+    public static ArchiveFile of(final long first, final LogTail last)
     {
         return new ArchiveFile(first, last.index(), last.clusterTimeNs(), last.crc());
     }
 
     /** Reads a name without its directory; null if it is not that of such a file. */
-    static ArchiveFile parse(final String name)
+    public static ArchiveFile parse(final String name)
     {
         final Matcher parts = NAME.matcher(name);
         if (!parts.matches() || null == parts.group(1) == "seg".equals(parts.group(5)))
@@ -62,7 +62,7 @@ public record ArchiveFile(long first, long last, long timeNs, int crc)
             Long.parseLong(parts.group(3)), HexFormat.fromHexDigits(parts.group(4)));
     }
 
-    static boolean isHour(final String name)
+    public static boolean isHour(final String name)
     {
         return HOUR.matcher(name).matches();
     }
@@ -72,13 +72,13 @@ public record ArchiveFile(long first, long last, long timeNs, int crc)
         return first > last;
     }
 
-    String hour()
+    public String hour()
     {
         return HOUR_FORMAT.format(Instant.EPOCH.plusNanos(timeNs));
     }
 
     /** Relative to the directory of its history. */
-    String name()
+    public String name()
     {
         final String end = String.format(Locale.ROOT, "%019d-%019d-%08x", last, timeNs, crc);
 

@@ -11,7 +11,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Replaces the state by that of a snapshot, slice by slice. Nothing may be applied meanwhile. Duty-cycle thread. */
-final class StateLoad
+public final class StateLoad
 {
     /** Bytes of state that are loaded in one cycle. The node does nothing else meanwhile. */
     private static final int SLICE_LENGTH = 256 * 1024;
@@ -38,7 +38,7 @@ final class StateLoad
     private int waitsAtOneTime;
     private boolean isDescribed;
 
-    StateLoad(final CommandApplier applier, final SnapshotChunks input)
+    public StateLoad(final CommandApplier applier, final SnapshotChunks input)
     {
         this.applier = applier;
         this.input = input;
@@ -57,7 +57,7 @@ final class StateLoad
     }
 
     /** Loads a slice. Returns work done. */
-    int doWork(final long nowNs)
+    public int doWork(final long nowNs)
     {
         final int chunkLength = input.manifest().chunkLength();
         int chunks = 0;
@@ -150,7 +150,7 @@ final class StateLoad
     }
 
     /** Puts the loaded state into force. Returns the manifest. */
-    SnapshotManifest complete()
+    public SnapshotManifest complete()
     {
         final SnapshotManifest loaded = input.manifest();
         try
