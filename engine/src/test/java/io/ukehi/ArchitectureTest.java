@@ -69,14 +69,14 @@ class ArchitectureTest
         "internal.replica", "internal.http", "internal.cli", "internal.client", "internal.security", "internal.service",
         "internal.tcp", "internal.connection", "internal.events", "internal.thread", "internal.shm", "internal.mirror",
         "internal.inspect", "internal.checks", "internal.archive", "replay", "metrics", "typed", "internal.report",
-        "internal.bridge", "internal.relay", "internal.legacy");
+        "internal.bridge", "internal.relay", "internal.legacy", "internal.replay");
 
     /** Without threads, locks and randomness of their own. */
     private static final List<String> RULES_AND_STATE = List.of(
         "fencing", "kv", "table", "internal.table", "internal.storage", "internal.segment", "internal.log",
         "internal.snapshot", "internal.raft", "internal.consensus", "internal.statemachine", "internal.transport",
         "internal.replica", "internal.service", "internal.connection", "internal.bounded", "internal.checks",
-        "internal.archive", "internal.legacy");
+        "internal.archive", "internal.archive.link", "internal.legacy", "internal.replay");
 
     /** Where threads are made, wait, are looked at or hand over work. */
     private static final String[] THREADED = {
@@ -110,6 +110,7 @@ class ArchitectureTest
         "internal.inspect,      'log internal.storage internal.segment internal.legacy internal.log " +
             "internal.raft', 'agrona'",
         "internal.backup,       'internal.snapshot internal.raft', 'agrona'",
+        "internal.archive.link, 'internal.storage internal.segment internal.log internal.snapshot', ''",
         "internal.archive,      'log internal.storage internal.segment internal.log internal.snapshot " +
             "internal.backup internal.raft internal.inspect fencing', 'agrona'",
         "internal.raft,         'raft internal.legacy', 'agrona'",
@@ -121,7 +122,9 @@ class ArchitectureTest
             "internal.statemachine', 'agrona'",
         "internal.replica,      'fencing log raft statemachine internal.storage internal.log internal.snapshot " +
             "internal.raft internal.consensus internal.statemachine internal.checks internal.timing codecs.client " +
-            "codecs.entry internal.archive internal.legacy internal.mirror', 'agrona'",
+            "codecs.entry internal.archive.link internal.legacy internal.mirror', 'agrona'",
+        "internal.replay,       'statemachine internal.archive internal.snapshot internal.raft " +
+            "internal.statemachine internal.checks internal.replica', 'agrona'",
         "replay,                'log push statemachine internal', 'agrona'",
         "testkit,               'fencing log once raft statemachine internal codecs', 'agrona'",
         "internal.events,       '', 'agrona'",

@@ -6,7 +6,7 @@ import io.ukehi.internal.archive.Recording;
 import io.ukehi.internal.archive.Timeline;
 import io.ukehi.internal.archive.Timelines;
 import io.ukehi.internal.protocol.Histories;
-import io.ukehi.internal.replica.Replayer;
+import io.ukehi.internal.replay.Replayer;
 import io.ukehi.internal.statemachine.Branches;
 import io.ukehi.push.MessageListener;
 import io.ukehi.push.OtherHistoryException;

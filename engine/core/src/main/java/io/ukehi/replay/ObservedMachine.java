@@ -7,7 +7,7 @@ import io.ukehi.internal.archive.TimesOfDay;
 import io.ukehi.internal.observe.StateObserver;
 import io.ukehi.internal.observe.StateView;
 import io.ukehi.internal.raft.EntryCursor;
-import io.ukehi.internal.replica.Replayer;
+import io.ukehi.internal.replay.Replayer;
 import io.ukehi.internal.statemachine.CommandLayout;
 import io.ukehi.internal.statemachine.ForwardingServices;
 import io.ukehi.replay.ReplayStep.Outcome;

@@ -6,7 +6,7 @@ import io.ukehi.internal.archive.Range;
 import io.ukehi.internal.archive.Timeline;
 import io.ukehi.internal.archive.Timelines;
 import io.ukehi.internal.archive.TimesOfDay;
-import io.ukehi.internal.replica.Replayer;
+import io.ukehi.internal.replay.Replayer;
 import io.ukehi.log.StorageException;
 import io.ukehi.statemachine.StateMachine;
 import io.ukehi.statemachine.StateMachineException;

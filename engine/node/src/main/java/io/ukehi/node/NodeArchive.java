@@ -1,10 +1,10 @@
 package io.ukehi.node;
 
 import io.ukehi.internal.archive.ArchiveException;
-import io.ukehi.internal.archive.ArchiveLink;
 import io.ukehi.internal.archive.ArchivePolicy;
 import io.ukehi.internal.archive.Archiver;
 import io.ukehi.internal.archive.FileArchive;
+import io.ukehi.internal.archive.link.ArchiveLink;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.http.Metrics;
 import io.ukehi.internal.os.Platform;
@@ -32,7 +32,7 @@ final class NodeArchive implements AutoCloseable
     final ArchiveLink link = new ArchiveLink();
 
     private final NodeContext context;
-    private Archiver.Member member;
+    private ArchiveLink.Member member;
     private NodeThread thread;
     private ErrorLog errors;
     private volatile boolean isEnding;

@@ -10,7 +10,7 @@ import io.ukehi.internal.cli.Tool;
 import io.ukehi.internal.cli.offline.ReplayCommand;
 import io.ukehi.internal.cli.offline.RestoreCommand;
 import io.ukehi.internal.log.LogCursor;
-import io.ukehi.internal.replica.Replayer;
+import io.ukehi.internal.replay.Replayer;
 import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.node.NodeCounters;
 import io.ukehi.node.UkehiNode;

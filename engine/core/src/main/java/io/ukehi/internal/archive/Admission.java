@@ -1,5 +1,6 @@
 package io.ukehi.internal.archive;
 
+import io.ukehi.internal.archive.link.ArchiveLink;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -23,11 +24,11 @@ import java.util.function.BooleanSupplier;
  */
 final class Admission
 {
-    private final Archiver.Member member;
+    private final ArchiveLink.Member member;
     /** The note of the same log at another place; null if this member may write. */
     private String original;
 
-    Admission(final Archiver.Member member)
+    Admission(final ArchiveLink.Member member)
     {
         this.member = member;
     }
@@ -43,7 +44,7 @@ final class Admission
      */
     List<String> notesForOriginal(final Notes notes)
     {
-        final Archiver.Place place = member.place();
+        final ArchiveLink.Place place = member.place();
         final boolean isCopy =
             0 != place.origin() && 0 != place.formerOrigin() && place.origin() != place.formerOrigin();
         return isCopy && notes.writersOf(member.logId()).isEmpty() ? List.of(nameOf(place.formerOrigin())) : List.of();
@@ -52,7 +53,7 @@ final class Admission
     /** Decides by the notes that a history has now, and returns the name of this member's note if that is missing. */
     String missingNote(final Notes notes, final BooleanSupplier isWithWriter)
     {
-        final Archiver.Place place = member.place();
+        final ArchiveLink.Place place = member.place();
         final String own = nameOf(place.origin() ^ place.address().hashCode());
         final List<String> known = notes.writersOf(member.logId());
         final boolean isOriginal = known.contains(own) || known.contains(nameOf(place.origin()));

@@ -1,8 +1,9 @@
 package io.ukehi.internal.archive;
 
+import io.ukehi.internal.archive.link.ArchiveFile;
+import io.ukehi.internal.archive.link.ArchiveLink;
 import io.ukehi.internal.checksum.Crc32c;
 import io.ukehi.internal.log.LogCursor;
-import io.ukehi.internal.log.ParentFile;
 import io.ukehi.internal.os.FileErrors;
 import io.ukehi.internal.segment.LogTail;
 import io.ukehi.internal.segment.SegmentHeader;
@@ -10,7 +11,6 @@ import io.ukehi.internal.snapshot.BackupSource;
 import io.ukehi.internal.snapshot.SnapshotException;
 import io.ukehi.internal.snapshot.SnapshotHold;
 import io.ukehi.internal.snapshot.SnapshotManifest;
-import io.ukehi.internal.storage.Storage;
 import io.ukehi.log.StorageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -58,30 +58,7 @@ public final class Archiver implements AutoCloseable
     /** Long enough for another member to take over. */
     private static final long GAP_WAIT_NS = TimeUnit.SECONDS.toNanos(15);
 
-    /**
-     * The member whose files are copied.
-     *
-     * @param runId      differs at each start.
-     * @param startIndex the last entry of the log at the member's start.
-     * @param parent     the cluster from which this one was restored or recovered; null if none is known.
-     */
-    public record Member(
-        long clusterId, int groupId, int groupCount, int id, long runId, Storage log, BackupSource.Files snapshots,
-        long logId, Place place, long startIndex, ParentFile.Parent parent)
-    {
-    }
-
-    /**
-     * Tells a member from its copies: see {@link Admission}.
-     *
-     * @param origin       of its files; 0 if the file system does not say.
-     * @param formerOrigin of its files at the start before this one; 0 if that is not known.
-     */
-    public record Place(long origin, long formerOrigin, String address)
-    {
-    }
-
-    private final Member member;
+    private final ArchiveLink.Member member;
     private final ArchiveDirectory directory;
     private final ArchivePolicy policy;
     private final ArchiveLink link;
@@ -118,7 +95,7 @@ public final class Archiver implements AutoCloseable
     private boolean isCutOff;
     private boolean isEnding;
     public Archiver(
-        final Member member,
+        final ArchiveLink.Member member,
         final ArchiveDirectory directory,
         final ArchivePolicy policy,
         final ArchiveLink link,
@@ -129,9 +106,9 @@ public final class Archiver implements AutoCloseable
         this.policy = policy;
         this.link = link;
         this.errors = errors;
-        log = new LogFiles(member.log);
+        log = new LogFiles(member.log());
         pruning = new Pruning(policy);
-        staggerNs = member.id % STAGGER_STEPS * STAGGER_NS;
+        staggerNs = member.id() % STAGGER_STEPS * STAGGER_NS;
     }
 
     /** The member stops, so the next calls of {@link #doWork} publish the remaining entries at once. */
@@ -169,7 +146,7 @@ public final class Archiver implements AutoCloseable
                 ex instanceof StorageException ? ex.getMessage() : ex.toString();
             if (isNew)
             {
-                errors.onError(new ArchiveException("member " + member.id + " cannot archive to " +
+                errors.onError(new ArchiveException("member " + member.id() + " cannot archive to " +
                     directory.pathOf("") + ": " + link.problem + ". It tries again each second, and keeps the " +
                     "entries up to ukehi.archive.backlog", ex));
             }
@@ -227,7 +204,7 @@ public final class Archiver implements AutoCloseable
     private void open(final long newIdentity) throws IOException
     {
         close();
-        history = History.of(directory, Archive.parentOf(member.groupId, member.groupCount), newIdentity);
+        history = History.of(directory, Archive.parentOf(member.groupId(), member.groupCount()), newIdentity);
         notes = new NoteKeeper(member, history, newIdentity, link);
         beginning = new Beginning(member, link);
         end = null;
@@ -255,7 +232,7 @@ public final class Archiver implements AutoCloseable
             final ArchiveFile found = history.endFor(names, link.firstIndex);
             if (null != end && found.last() < end.last() && !notes.isRefused())
             {
-                errors.onError(new ArchiveException(history.pathOf(end) + " has vanished, so member " + member.id +
+                errors.onError(new ArchiveException(history.pathOf(end) + " has vanished, so member " + member.id() +
                     " archives the entries after " + found.last() + " again, as far as it has them. A job that " +
                     "moves files away must leave the newest snapshot, all files after it, and the empty files", null));
             }
@@ -304,7 +281,7 @@ public final class Archiver implements AutoCloseable
         // The search moves the reader of the log, from which a draft would go on.
         CloseHelper.close(draft);
         draft = null;
-        return end.last() > member.startIndex && end.last() <= link.committedIndex && log.seek(end.last()) &&
+        return end.last() > member.startIndex() && end.last() <= link.committedIndex && log.seek(end.last()) &&
             log.tail.crc() == end.crc();
     }
 
@@ -345,7 +322,7 @@ public final class Archiver implements AutoCloseable
     {
         if (file.first() > end.last() + 1 && !ArchiveFile.ORIGIN.equals(end))
         {
-            reportGap(end.last() + 1, file.first() - 1, "and member " + member.id + " no longer has them. It goes " +
+            reportGap(end.last() + 1, file.first() - 1, "and member " + member.id() + " no longer has them. It goes " +
                 "on after them, but no restore can reach them. Keep the archive within reach, let all members share " +
                 "it, or raise ukehi.archive.backlog");
         }
@@ -388,7 +365,7 @@ public final class Archiver implements AutoCloseable
 
         final UnsafeBuffer header = new UnsafeBuffer(ByteBuffer.allocate(SegmentHeader.LENGTH));
         // The file has no sequence and no log id. A restore without a snapshot needs the group and the cluster id.
-        SegmentHeader.put(new Crc32c(), header, member.groupId, member.clusterId, before, draftLength);
+        SegmentHeader.put(new Crc32c(), header, member.groupId(), member.clusterId(), before, draftLength);
         draft.write(0, header.byteBuffer().clear());
         final ArchiveFile file = ArchiveFile.of(before.index() + 1, log.tail);
         notes.beforeEntries(end, file.last(), clocks.found);
@@ -512,7 +489,7 @@ public final class Archiver implements AutoCloseable
             if (null == copy)
             {
                 copy = new SnapshotCopy(
-                    new BackupSource(member.snapshots, hold), directory, notes.draftName("snapshot"));
+                    new BackupSource(member.snapshots(), hold), directory, notes.draftName("snapshot"));
             }
             return !isEnding && 0 == copy.doWork();
         }

@@ -1,5 +1,7 @@
 package io.ukehi.internal.archive;
 
+import io.ukehi.internal.archive.link.ArchiveFile;
+import io.ukehi.internal.archive.link.ArchiveLink;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -12,13 +14,13 @@ final class Beginning
     /** A healthy archive is never so far behind. An archive that hangs shows no other sign. */
     private static final long OUTAGE_LAG_NS = TimeUnit.SECONDS.toNanos(10);
 
-    private final Archiver.Member member;
+    private final ArchiveLink.Member member;
     private final ArchiveLink link;
     private boolean isSettled;
     private boolean hasWaited;
     private long fillToIndex;
 
-    Beginning(final Archiver.Member member, final ArchiveLink link)
+    Beginning(final ArchiveLink.Member member, final ArchiveLink link)
     {
         this.member = member;
         this.link = link;

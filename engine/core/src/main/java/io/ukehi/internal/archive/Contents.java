@@ -1,5 +1,6 @@
 package io.ukehi.internal.archive;
 
+import io.ukehi.internal.archive.link.ArchiveFile;
 import io.ukehi.internal.snapshot.BackupReader;
 import io.ukehi.log.StorageException;
 import java.io.IOException;

@@ -1,5 +1,7 @@
 package io.ukehi.internal.archive;
 
+import io.ukehi.internal.archive.link.ArchiveFile;
+import io.ukehi.internal.archive.link.ArchiveLink;
 import io.ukehi.internal.log.ParentFile;
 import io.ukehi.internal.raft.ClockRecord;
 import java.io.IOException;
@@ -15,7 +17,7 @@ final class NoteKeeper
 {
     private static final long SIGN_OF_LIFE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
 
-    private final Archiver.Member member;
+    private final ArchiveLink.Member member;
     private final History history;
     private final long identity;
     private final ArchiveLink link;
@@ -26,7 +28,7 @@ final class NoteKeeper
     private long nextSignOfLifeNs;
     private boolean hasDeletedDrafts;
 
-    NoteKeeper(final Archiver.Member member, final History history, final long identity, final ArchiveLink link)
+    NoteKeeper(final ArchiveLink.Member member, final History history, final long identity, final ArchiveLink link)
     {
         this.member = member;
         this.history = history;

@@ -1,5 +1,6 @@
 package io.ukehi.internal.archive;
 
+import io.ukehi.internal.archive.link.ArchiveFile;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.ukehi.internal.archive;
 
+import io.ukehi.internal.archive.link.ArchiveFile;
 import io.ukehi.internal.log.LogCursor;
 import io.ukehi.internal.os.FileErrors;
 import io.ukehi.log.StorageException;

@@ -1,5 +1,6 @@
 package io.ukehi.internal.archive;
 
+import io.ukehi.internal.archive.link.ArchiveFile;
 import io.ukehi.internal.log.LogCursor;
 import io.ukehi.internal.raft.ClockRecord;
 import io.ukehi.log.StorageException;

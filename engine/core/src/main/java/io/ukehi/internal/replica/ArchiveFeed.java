@@ -1,7 +1,7 @@
 package io.ukehi.internal.replica;
 
-import io.ukehi.internal.archive.ArchiveFile;
-import io.ukehi.internal.archive.ArchiveLink;
+import io.ukehi.internal.archive.link.ArchiveFile;
+import io.ukehi.internal.archive.link.ArchiveLink;
 import io.ukehi.internal.raft.RaftListener;
 import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.raft.Rehearsal;

@@ -1,6 +1,6 @@
 package io.ukehi.internal.replica;
 
-import io.ukehi.internal.archive.Archiver;
+import io.ukehi.internal.archive.link.ArchiveLink;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.log.ClusterFile;
 import io.ukehi.internal.log.DoubtFile;
@@ -213,15 +213,15 @@ public final class MemberStart implements AutoCloseable
      * @param namespace in which that address counts, or empty. Pods in two namespaces can have the same address.
      * @param log       reads the files of the log on the archiver's thread.
      */
-    public Archiver.Member forArchive(
+    public ArchiveLink.Member forArchive(
         final RaftConfig config,
         final String namespace,
         final int groupCount,
         final Storage log,
         final BackupSource.Files files)
     {
-        final Archiver.Place place = new Archiver.Place(origin, formerOrigin, config.address + namespace);
-        return new Archiver.Member(
+        final ArchiveLink.Place place = new ArchiveLink.Place(origin, formerOrigin, config.address + namespace);
+        return new ArchiveLink.Member(
             snapshotConfig.clusterId(), snapshotConfig.groupId(), groupCount, memberId, config.runId, log, files,
             directory.logId(), place, log().lastIndex(), ParentFile.read(storage));
     }

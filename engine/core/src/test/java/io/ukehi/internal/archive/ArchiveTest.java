@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.internal.archive.link.ArchiveFile;
+import io.ukehi.internal.archive.link.ArchiveLink;
 import io.ukehi.internal.checksum.Crc32c;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.LogCursor;
@@ -59,7 +61,7 @@ class ArchiveTest
     private final List<AutoCloseable> opened = new ArrayList<>();
     private long nowNs;
     /** Of the next member. */
-    private Archiver.Place place = new Archiver.Place(1, 0, "host");
+    private ArchiveLink.Place place = new ArchiveLink.Place(1, 0, "host");
     private long identity = 7;
     private ParentFile.Parent parent;
 
@@ -84,8 +86,8 @@ class ArchiveTest
             log = SegmentedLog.open(storage, new LogConfig().segmentLength(1024 * 1024)
                 .maxPayloadLength(MAX_PAYLOAD_LENGTH).durability(Durability.ASYNC).logId(id), () -> nowNs);
             archiver = new Archiver(
-                new Archiver.Member(0, 0, 1, id, id, new ReadOnlyStorage(data), name -> InputStream.nullInputStream(),
-                    id, place, log.lastIndex(), parent),
+                new ArchiveLink.Member(0, 0, 1, id, id, new ReadOnlyStorage(data),
+                    name -> InputStream.nullInputStream(), id, place, log.lastIndex(), parent),
                 directory, policy, link, error -> errors.add(error.getMessage()));
             opened.addAll(List.of(archiver, log, storage));
             link.identity = identity;
@@ -379,7 +381,7 @@ class ArchiveTest
         threeFiles();
         close();
         opened.clear();
-        place = new Archiver.Place(2, 1, "host");
+        place = new ArchiveLink.Place(2, 1, "host");
         return new Member(1, 1 << 20).append(3, 100);
     }
 
@@ -410,7 +412,7 @@ class ArchiveTest
             assertEquals(3, ranges().size());
             close();
             opened.clear();
-            place = new Archiver.Place(origin, origin, "host");
+            place = new ArchiveLink.Place(origin, origin, "host");
             new Member(1, 1 << 20).append(0, 0).work(60).work(60);
         }
         assertEquals(4, ranges().size());
@@ -423,7 +425,7 @@ class ArchiveTest
         new Member(2, 1 << 20).append(9, 100).work(6);
         close();
         opened.clear();
-        place = new Archiver.Place(2, 1, "host");
+        place = new ArchiveLink.Place(2, 1, "host");
         new Member(1, 1 << 20).append(7, 100).work(60).work(60);
 
         assertEquals(List.of("1-5", "6-9"), ranges());
@@ -505,7 +507,7 @@ class ArchiveTest
     {
         // The others take over after seven to nine seconds.
         final Member moved = copyOfThreeFiles().work(0).work(9);
-        place = new Archiver.Place(3, 0, "other");
+        place = new ArchiveLink.Place(3, 0, "other");
         new Member(2, 1 << 20).append(12, 100).work(6);
         moved.work(0).append(3, 100);
         IntStream.range(0, 10).forEach(i -> moved.work(8));
@@ -721,7 +723,7 @@ class ArchiveTest
         beginAtASnapshot();
         close();
         opened.clear();
-        place = new Archiver.Place(2, 1, "host");
+        place = new ArchiveLink.Place(2, 1, "host");
 
         assertEquals(9, new Member(1, 1 << 20).append(3, 100).work(60).work(60).link.end.last());
         assertEquals(List.of("4-6", "7-9"), ranges());

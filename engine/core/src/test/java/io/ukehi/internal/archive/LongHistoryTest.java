@@ -3,6 +3,7 @@ package io.ukehi.internal.archive;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.internal.archive.link.ArchiveFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;

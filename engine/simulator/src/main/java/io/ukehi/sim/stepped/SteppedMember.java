@@ -1,9 +1,9 @@
 package io.ukehi.sim.stepped;
 
 import io.ukehi.internal.archive.ArchiveDirectory;
-import io.ukehi.internal.archive.ArchiveLink;
 import io.ukehi.internal.archive.ArchivePolicy;
 import io.ukehi.internal.archive.Archiver;
+import io.ukehi.internal.archive.link.ArchiveLink;
 import io.ukehi.internal.checks.CheckPolicy;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.log.LogConfig;

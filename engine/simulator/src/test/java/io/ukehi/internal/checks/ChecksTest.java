@@ -2,7 +2,7 @@ package io.ukehi.internal.checks;
 
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.SourceKind;
-import io.ukehi.internal.archive.ArchiveLink;
+import io.ukehi.internal.archive.link.ArchiveLink;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.raft.Digests;
 import io.ukehi.internal.raft.Message;

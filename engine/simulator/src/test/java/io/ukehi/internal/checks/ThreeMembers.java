@@ -6,7 +6,7 @@ import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.entry.CommandEntryDecoder;
 import io.ukehi.codecs.peer.CheckReportDecoder;
 import io.ukehi.codecs.peer.MessageHeaderDecoder;
-import io.ukehi.internal.archive.ArchiveLink;
+import io.ukehi.internal.archive.link.ArchiveLink;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.SegmentedLog;

@@ -9,7 +9,7 @@ import io.ukehi.internal.archive.Range;
 import io.ukehi.internal.archive.Recording;
 import io.ukehi.internal.archive.Timeline;
 import io.ukehi.internal.raft.Terms;
-import io.ukehi.internal.replica.Replayer;
+import io.ukehi.internal.replay.Replayer;
 import io.ukehi.log.StorageException;
 import io.ukehi.sim.stepped.Tickets;
 import io.ukehi.statemachine.CommandHeader;

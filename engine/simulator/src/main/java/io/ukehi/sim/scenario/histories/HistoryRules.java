@@ -5,7 +5,7 @@ import io.ukehi.internal.archive.HistoryTree;
 import io.ukehi.internal.archive.Moment;
 import io.ukehi.internal.archive.Range;
 import io.ukehi.internal.archive.Timeline;
-import io.ukehi.internal.replica.Replayer;
+import io.ukehi.internal.replay.Replayer;
 import io.ukehi.sim.environment.SimArchive;
 import io.ukehi.sim.environment.SimClock;
 import io.ukehi.sim.stepped.Tickets.Ticket;

@@ -4,7 +4,7 @@ import io.ukehi.internal.archive.Recording;
 import io.ukehi.internal.cli.common.Output;
 import io.ukehi.internal.observe.StateObserver;
 import io.ukehi.internal.observe.StateView;
-import io.ukehi.internal.replica.Replayer;
+import io.ukehi.internal.replay.Replayer;
 import io.ukehi.internal.statemachine.ForwardingServices;
 import io.ukehi.statemachine.ForwardingStateMachine;
 import io.ukehi.statemachine.Services;

@@ -1,12 +1,38 @@
-package io.ukehi.internal.archive;
+package io.ukehi.internal.archive.link;
 
+import io.ukehi.internal.log.ParentFile;
 import io.ukehi.internal.raft.Rehearsal;
+import io.ukehi.internal.snapshot.BackupSource;
 import io.ukehi.internal.snapshot.SnapshotHold;
 import io.ukehi.internal.snapshot.SnapshotManifest;
+import io.ukehi.internal.storage.Storage;
 
-/** All that the duty cycle and the {@link Archiver} know of each other. Neither ever waits for the other. */
+/** All that the duty cycle and the {@code Archiver} know of each other. Neither ever waits for the other. */
 public final class ArchiveLink
 {
+    /**
+     * The member whose files are copied.
+     *
+     * @param runId      differs at each start.
+     * @param startIndex the last entry of the log at the member's start.
+     * @param parent     the cluster from which this one was restored or recovered; null if none is known.
+     */
+    public record Member(
+        long clusterId, int groupId, int groupCount, int id, long runId, Storage log, BackupSource.Files snapshots,
+        long logId, Place place, long startIndex, ParentFile.Parent parent)
+    {
+    }
+
+    /**
+     * Tells a member from its copies: see {@code Admission}.
+     *
+     * @param origin       of its files; 0 if the file system does not say.
+     * @param formerOrigin of its files at the start before this one; 0 if that is not known.
+     */
+    public record Place(long origin, long formerOrigin, String address)
+    {
+    }
+
     // The duty cycle writes these.
 
     /** Of the cluster; 0 until it has one. It is written after the first index, and before the committed one. */

@@ -1,4 +1,4 @@
-package io.ukehi.internal.replica;
+package io.ukehi.internal.replay;
 
 import io.ukehi.internal.archive.EntryFeed;
 import io.ukehi.internal.archive.Lookahead;
@@ -8,6 +8,7 @@ import io.ukehi.internal.raft.DifferentStateException;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.Failure;
 import io.ukehi.internal.raft.Findings;
+import io.ukehi.internal.replica.StateLoad;
 import io.ukehi.internal.snapshot.BackupReader;
 import io.ukehi.internal.snapshot.SnapshotChunks;
 import io.ukehi.internal.snapshot.SnapshotManifest;

@@ -1,4 +1,4 @@
-package io.ukehi.internal.archive;
+package io.ukehi.internal.archive.link;
 
 import io.ukehi.internal.segment.LogTail;
 import io.ukehi.internal.snapshot.SnapshotManifest;
@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A file of a {@link History}. Its name says all that a member must know to continue after it:
+ * A file of a {@code History}. Its name says all that a member must know to continue after it:
  * <pre>
  *   2030-01-07T14/FIRST-LAST-TIME-CRC.seg    entries, as a segment of the log without marks
  *   LAST-TIME-CRC.backup                     the state after entry LAST, as a backup
