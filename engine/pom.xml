@@ -13,6 +13,8 @@
         <!-- Their classes go into this jar, so they do not reach programs a second time. -->
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-api</artifactId><scope>provided</scope></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-core</artifactId><scope>provided</scope></dependency>
+        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-archive</artifactId><scope>provided</scope></dependency>
+        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-testkit</artifactId><scope>provided</scope></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-client</artifactId><scope>provided</scope></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-node</artifactId><scope>provided</scope></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-tables</artifactId><scope>provided</scope></dependency>
@@ -45,6 +47,8 @@
         <resources>
             <resource><directory>api/target/classes</directory></resource>
             <resource><directory>core/target/classes</directory></resource>
+            <resource><directory>archive/target/classes</directory></resource>
+            <resource><directory>testkit/target/classes</directory></resource>
             <resource><directory>client/target/classes</directory></resource>
             <resource><directory>node/target/classes</directory></resource>
             <resource><directory>tables/target/classes</directory></resource>
@@ -104,6 +108,8 @@
                                 <sync todir="${project.build.outputDirectory}" overwrite="true">
                                     <fileset dir="api/target/classes"/>
                                     <fileset dir="core/target/classes"/>
+                                    <fileset dir="archive/target/classes"/>
+                                    <fileset dir="testkit/target/classes"/>
                                     <fileset dir="client/target/classes"/>
                                     <fileset dir="node/target/classes"/>
                                     <fileset dir="tables/target/classes"/>
@@ -116,6 +122,8 @@
                                 <sync todir="${project.build.directory}/sources" overwrite="true">
                                     <fileset dir="api/src/main/java"/>
                                     <fileset dir="core/src/main/java"/>
+                                    <fileset dir="archive/src/main/java"/>
+                                    <fileset dir="testkit/src/main/java"/>
                                     <fileset dir="transport/src/main/java"/>
                                     <fileset dir="client/src/main/java"/>
                                     <fileset dir="node/src/main/java"/>

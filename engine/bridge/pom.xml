@@ -13,6 +13,8 @@
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-core</artifactId></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-client</artifactId></dependency>
         <dependency><groupId>io.aeron</groupId><artifactId>aeron-cluster</artifactId></dependency>
+
+        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-testkit</artifactId><scope>test</scope></dependency>
     </dependencies>
 
     <build>

@@ -9,6 +9,7 @@
 
     <dependencies>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-core</artifactId></dependency>
+        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-archive</artifactId></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-client</artifactId></dependency>
 
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-api</artifactId><type>test-jar</type><scope>test</scope></dependency>

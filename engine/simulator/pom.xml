@@ -14,12 +14,14 @@
 
     <dependencies>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-tools</artifactId></dependency>
+        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-testkit</artifactId></dependency>
         <!-- The simulated disk and other fixtures stay in these modules, whose own tests need them. -->
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-core</artifactId><type>test-jar</type></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-transport</artifactId><type>test-jar</type></dependency>
 
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-typed</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-api</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-testkit</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-bridge</artifactId><type>test-jar</type><scope>test</scope></dependency>
     </dependencies>
 

@@ -16,6 +16,7 @@
         <dependency><groupId>org.json</groupId><artifactId>json</artifactId></dependency>
         <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
 
+        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-testkit</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-api</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
     </dependencies>

@@ -11,8 +11,8 @@
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-tables</artifactId></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-records</artifactId></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-client</artifactId></dependency>
-        <!-- Only TypedTester uses it. A program with a node has it already. -->
-        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-core</artifactId><optional>true</optional></dependency>
+        <!-- Only TypedTester uses it. A program with ukehi-engine has it already. -->
+        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-testkit</artifactId><optional>true</optional></dependency>
     </dependencies>
 
     <build>

@@ -1,0 +1,25 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+    <modelVersion>4.0.0</modelVersion>
+    <parent><groupId>io.ukehi</groupId><artifactId>ukehi-parent</artifactId><version>0.8.0-SNAPSHOT</version><relativePath>../..</relativePath></parent>
+    <artifactId>ukehi-testkit</artifactId>
+    <name>Ukehi test kit</name>
+    <description>Runs a state machine in a unit test, and checks that it is deterministic and that its snapshots are right.</description>
+
+    <properties><forkCount>1</forkCount></properties>
+
+    <dependencies>
+        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-core</artifactId></dependency>
+    </dependencies>
+
+    <build>
+        <plugins>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
+                <executions><execution><id>fixtures</id><phase>package</phase></execution></executions>
+            </plugin>
+            <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId></plugin>
+        </plugins>
+    </build>
+</project>
