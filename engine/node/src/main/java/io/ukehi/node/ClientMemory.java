@@ -52,10 +52,10 @@ final class ClientMemory
      */
     ClientMemory(final NodeContext context, final SharedDriver shared, final ErrorHandler errors)
     {
-        budget = context.budget();
+        budget = PartSettings.of(context).budget();
         clientLimit = budget.clients;
         keptRepliesLimit = budget.keptRepliesLength;
-        isFirstGroup = 0 == context.streamGroup();
+        isFirstGroup = 0 == PartSettings.of(context).streamGroup();
         requestPool = new BufferPool(budget.requestPoolLength);
         replyPool = new BufferPool(budget.replyPoolLength);
         subscriberPool = new BufferPool(budget.subscriberPoolLength);

@@ -231,7 +231,7 @@ final class CommandWatch implements Agent
         untoldCounts[kind.ordinal()] = 0;
         if (kind.isOfEntry())
         {
-            errors.onError(new SlowCommandException(text, index + 1));
+            errors.onError(NodeAccess.get().slowCommandException(text, index + 1));
         }
         else
         {

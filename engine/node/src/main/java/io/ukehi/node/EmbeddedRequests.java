@@ -48,7 +48,7 @@ final class EmbeddedRequests
         this.sessionId = sessionId;
     }
 
-    /** Any thread: as {@link UkehiNode#query}. */
+    /** Any thread: as {@code UkehiNode.query}. */
     CompletableFuture<QueryResult> query(
         final Consistency consistency,
         final long maxLagNs,

@@ -70,10 +70,11 @@ final class NodeAeron implements PeerLink, PeerLinkListener
         this.errors = errors;
         this.drops = drops;
         this.clock = clock;
-        settings = context.parts.driverSettings();
-        peersContext = context.parts.peersContext();
+        final PartSettings parts = PartSettings.of(context);
+        settings = parts.driverSettings();
+        peersContext = parts.peersContext();
         this.memory = memory;
-        frontendConfig = context.parts.frontendConfig();
+        frontendConfig = parts.frontendConfig();
         frontendConfig.requestPool = memory.requestPool;
         frontendConfig.replyPool = memory.replyPool;
         frontendConfig.otherVersions = newVersionReports();
@@ -83,7 +84,8 @@ final class NodeAeron implements PeerLink, PeerLinkListener
     /** Peers and clients each get their own, so that many clients cannot keep a peer out of the log. */
     VersionReports newVersionReports()
     {
-        return new VersionReports(settings.memberId(), clock, text -> errors.onError(new ClusterException(text)));
+        return new VersionReports(
+            settings.memberId(), clock, text -> errors.onError(NodeAccess.get().clusterException(text)));
     }
 
     /** The driver has a new Aeron client. */

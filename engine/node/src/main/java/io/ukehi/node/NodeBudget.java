@@ -96,7 +96,7 @@ final class NodeBudget
         {
             final String name = context.aeronDirectoryName();
             return new Machine(Runtime.getRuntime().maxMemory(), MachineLimits.memoryBytes(),
-                DriverDirectory.usableLength(context.isAeronDirectoryOwn ?
+                DriverDirectory.usableLength(PartSettings.of(context).isAeronDirectoryOwn ?
                 DriverDirectory.choose(name, context.sharedMemoryLength()) : name),
                 diskOf(new File(context.dataDirectoryName()).getAbsoluteFile()));
         }
@@ -138,12 +138,13 @@ final class NodeBudget
         this.context = context;
         this.machine = machine;
         final long heap = machine.heap / context.groups();
-        final ClientFrontendConfig frontend = context.parts.frontendConfig();
+        final PartSettings parts = PartSettings.of(context);
+        final ClientFrontendConfig frontend = parts.frontendConfig();
 
         final boolean isExternal = DriverMode.EXTERNAL == context.driverMode();
-        final long lengthPerPeer = context.groups() * context.parts.peersContext().lengthPerPeer();
+        final long lengthPerPeer = context.groups() * parts.peersContext().lengthPerPeer();
         driverLength = isExternal ? 0 : SharedMemory.driverLength(context.groups() * context.sessionLimit());
-        membersLength = isExternal ? 0 : SharedMemory.membersLength(context.parts.driverSettings(), lengthPerPeer);
+        membersLength = isExternal ? 0 : SharedMemory.membersLength(parts.driverSettings(), lengthPerPeer);
         final long leastKeysLimit = 0 != context.keysLimit() ? context.keysLimit() : Math.max(1, heap / 16 / MIB) * MIB;
         final long spare = machine.memory - lengthWithoutClients(leastKeysLimit);
         final boolean isKeysLimitSet = 0 != context.keysLimit();
@@ -168,7 +169,7 @@ final class NodeBudget
 
         plan = new RoomPlan(new Room(context.stateMachine().stateCapacity(), timerLimit, keptRepliesLength, keys),
             0 != context.timerLimit(), isKeysLimitSet, context.pushRetention(), NOTE_LENGTH, context.segmentLength(),
-            context.groups(), context.reservedDisk);
+            context.groups(), parts.reservedDisk);
         room = plan.on(machine.disk);
         diskShare = plan.shareOf(machine.disk);
     }
@@ -214,7 +215,7 @@ final class NodeBudget
     /** Bytes of direct memory that a node needs without its state machine. */
     static long directLength(final NodeContext context)
     {
-        return EmbeddedCommands.ringLength(context.commandQueueLength(), context.maxCommandLength()) +
+        return CommandRing.ringLength(context.commandQueueLength(), context.maxCommandLength()) +
             Pushes.directLength(context.pushRetention(), context.maxReplyLength()) + context.maxReplyLength() +
             READ_QUEUES * ReplicaLimits.READ_QUEUE_LENGTH_DEFAULT + LOG_READERS * context.maxCommandLength();
     }
@@ -305,7 +306,7 @@ final class NodeBudget
     {
         return 0 == streamsLength ? null : new ClientStreams(
             streamsLength, driverLength, context.groups() * clients,
-            Math.max(MAX_TERM_LENGTH, context.parts.peersContext().bulkTermLength()),
+            Math.max(MAX_TERM_LENGTH, PartSettings.of(context).peersContext().bulkTermLength()),
             reason -> errors.onError(new IllegalStateException("member " + context.memberId() + " " + reason)));
     }
 

@@ -105,7 +105,8 @@ final class NodeClients implements AutoCloseable
     private ClientContext connected(final ClientContext settings)
     {
         ACCESS.joinMember(settings, ClientEndpoint.ownFirst(context.memberId(),
-            context.ipcIngress() ? ClientEndpoint.IPC : context.own().clientEndpoint(), members.get()));
+            context.ipcIngress() ? ClientEndpoint.IPC : PartSettings.of(context).own().clientEndpoint(),
+            members.get()));
         ACCESS.bindToMember(settings, identity);
         if (!ACCESS.hasIdleStrategy(settings))
         {

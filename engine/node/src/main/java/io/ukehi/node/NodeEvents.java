@@ -71,11 +71,12 @@ final class NodeEvents
         name = "member " + context.memberId() + (isAlone ? "" : ", group " + context.groupId());
         errorLines = new ErrorPrinter((text, error) -> log(Level.ERROR, text, withTrace(error)), clock);
         errorLines.prefix(isAlone ? "" : "group " + context.groupId() + ": ");
+        final String threadName = PartSettings.of(context).threadName();
         logThread =
-            new EventThread(context.threadName() + "-logger", "the logger of " + name, this::onLoggerError, clock);
+            new EventThread(threadName + "-logger", "the logger of " + name, this::onLoggerError, clock);
         for (final NodeListener listener : context.listeners())
         {
-            recipients.add(new Recipient(listener, new EventThread(context.threadName() + "-listener",
+            recipients.add(new Recipient(listener, new EventThread(threadName + "-listener",
                 "the listener " + listener.getClass().getName() + " of " + name, errors::deliver, clock)));
         }
     }
@@ -126,13 +127,13 @@ final class NodeEvents
     private void onError(final Throwable error)
     {
         keep(error);
-        (context.hasOwnErrorHandler() ? context.errorHandler() : errorLines).onError(error);
+        (NodeAccess.get().hasOwnErrorHandler(context) ? context.errorHandler() : errorLines).onError(error);
     }
 
     /** Something that the program or its operator should correct. It does not count as an error. */
     void warn(final RuntimeException warning)
     {
-        if (context.hasOwnErrorHandler())
+        if (NodeAccess.get().hasOwnErrorHandler(context))
         {
             history.add(EventLine.Level.WARN, warning.getMessage());
             new ErrorLog(context.errorHandler()).onError(warning);
@@ -172,7 +173,7 @@ final class NodeEvents
 
     private void write(final Level level, final String text, final Throwable error)
     {
-        if (Level.INFO != level && !context.hasOwnLogger() && ThisProcess.isEnding())
+        if (Level.INFO != level && !NodeAccess.get().hasOwnLogger(context) && ThisProcess.isEnding())
         {
             // The JDK's logging drops its handlers in a shutdown hook, and programs close their nodes in another.
             System.err.println(EventLine.of(Level.ERROR == level ? EventLine.Level.ERROR : EventLine.Level.WARN, text));
@@ -235,7 +236,7 @@ final class NodeEvents
             final NodeAddress address = NodeAddress.of(id, configuration.endpoint(id));
             if (null != address)
             {
-                (configuration.isVoter(id) ? voters : learners).add(MemberAddress.of(address));
+                (configuration.isVoter(id) ? voters : learners).add(NodeAccess.get().memberAddress(address));
             }
         }
         final Membership found = new Membership(voters, learners);

@@ -11,6 +11,7 @@ import io.ukehi.internal.aeron.stream.DropReason;
 import io.ukehi.internal.http.HttpEndpoint;
 import io.ukehi.internal.os.Platform;
 import io.ukehi.internal.report.ErrorLog;
+import io.ukehi.internal.settings.SettingList;
 import io.ukehi.internal.settings.TypedText;
 import io.ukehi.internal.thread.NodeThread;
 import io.ukehi.internal.thread.PollFirst;
@@ -68,9 +69,10 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
     private static final long CALLBACK_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(20);
 
     private final NodeContext context;
+    private final PartSettings settings;
     private final ThreadLayout layout;
     private final NanoClock clock = SystemNanoClock.INSTANCE;
-    final NodeCounters counters = new NodeCounters();
+    final CounterValues counters = new CounterValues();
     private final Sleeper sleeper = new Sleeper();
     private final NodeEvents events;
     private final ErrorLog errors;
@@ -123,14 +125,15 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
     NodeParts(final NodeContext context, final SharedDriver shared, final NodeEvents events)
     {
         this.context = context;
-        this.layout = context.layout();
+        this.settings = PartSettings.of(context);
+        this.layout = settings.layout();
         this.shared = shared;
         this.events = events;
         this.errors = events.errors;
         this.storage = new NodeStorage(context, clock, errors);
         this.archive = TypedText.isOff(context.archiveDirectoryName()) ? null : new NodeArchive(context);
         this.driver = new NodeDriver(
-            context.parts.driverSettings(), context.parts.peersContext().lengthPerPeer(), shared, context.groupId(),
+            settings.driverSettings(), settings.peersContext().lengthPerPeer(), shared, context.groupId(),
             layout.isWaiting() ? sleeper : null, errors, clock);
         this.aeron = new NodeAeron(context, driver, new ClientMemory(context, shared, errors), errors, drops, clock);
         final NodeFutures futures = new NodeFutures(this::runner, errors);
@@ -139,7 +142,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
             ThreadLocalRandom.current().nextLong() | Long.MIN_VALUE, context.commandQueueLength(),
             context.maxCommandLength(), context.commandListener(), futures, errors);
         this.requests = new EmbeddedRequests(commands.sessionId(), futures);
-        this.keepAlive = new KeepAlive(context.threadName() + "-alive", this::awaitCallbacks, CALLBACK_TIMEOUT_NS);
+        this.keepAlive = new KeepAlive(settings.threadName() + "-alive", this::awaitCallbacks, CALLBACK_TIMEOUT_NS);
         this.isHolding = !Thread.currentThread().isDaemon() && DriverMode.EXTERNAL != context.driverMode();
         this.clients = new NodeClients(
             context, () -> agent.member.links.clientEndpoints, () -> aeron.frontend().clusterIdentity(), keepAlive,
@@ -162,7 +165,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
     /** The media driver may have got another directory than that in the settings. */
     private void onConnected(final Aeron client)
     {
-        context.takenAeronDirectoryName(driver.directoryName());
+        context.aeronDirectoryName(driver.directoryName());
         counters.publish(client, context.clusterId(), context.groupId(), context.memberId());
         aeron.onConnected(client);
     }
@@ -183,10 +186,10 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
             security = null == shared || 0 == context.groupId() ? aeron.security : null;
             driver.securedBy(aeron.security);
             driver.limitedBy(aeron.memory.streams);
-            driver.claims(context.clusterId(), context.ipcIngress(), context.parts.frontendConfig().ipcStreamId());
+            driver.claims(context.clusterId(), context.ipcIngress(), settings.frontendConfig().ipcStreamId());
             http = context.groups() > 1 ? null : ServedNode.open(context, served(), security, errors);
-            OwnHost.await(context.memberId(), context.listen().host(), context.bootstrapTimeoutNs(), clock, errors);
-            SettingsCheck.refuseExposure(context);
+            OwnHost.await(context.memberId(), settings.listen().host(), context.bootstrapTimeoutNs(), clock, errors);
+            NodeAccess.get().refuseExposure(context);
             open();
             if (storage.isEmpty())
             {
@@ -212,7 +215,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
             CloseHelper.quietClose(this);
             if (thrown instanceof final NetworkException problem)
             {
-                throw new LaunchException(problem);
+                throw NodeAccess.get().launchException(problem);
             }
             throw thrown;
         }
@@ -238,7 +241,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
             // It may refuse the cluster id, which a new directory would keep for good.
             driver.open(this::onConnected, aeron::closeLinks);
         }
-        final CompletableFuture<Void> opening = SideTask.run(context.threadName() + "-log", errors, storage::open);
+        final CompletableFuture<Void> opening = SideTask.run(settings.threadName() + "-log", errors, storage::open);
         final Thread launcher = Thread.currentThread();
         opening.whenComplete((result, failure) -> LockSupport.unpark(launcher));
         try
@@ -275,7 +278,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
             archive.start(work -> newVitalThread(agent.roleName() + "-archive", work, () -> {}), errors);
         }
         events.info(layout.text());
-        if (0 == context.streamGroup())
+        if (0 == settings.streamGroup())
         {
             context.budgetWarnings().forEach(
                 warning -> events.warn(new IllegalStateException("member " + context.memberId() + " " + warning)));
@@ -303,10 +306,11 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
      */
     private void reportUnknownProperties()
     {
-        for (final String name : NodeContext.ALL.unknownProperties())
+        final SettingList known = NodeAccess.get().allSettings();
+        for (final String name : known.unknownProperties())
         {
-            final String problem = NodeContext.ALL.describeUnknownProperty(name);
-            if (NodeContext.ALL.isMisspelt(name))
+            final String problem = known.describeUnknownProperty(name);
+            if (known.isMisspelt(name))
             {
                 events.warn(new IllegalStateException(problem));
             }

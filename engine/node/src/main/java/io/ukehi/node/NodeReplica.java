@@ -50,28 +50,29 @@ final class NodeReplica
         events = newEvents.apply(this);
         final MemberDirectory directory = storage.start.directory();
         final RaftConfig config = storage.raftConfig();
+        final PartSettings parts = PartSettings.of(context);
         replica = new Replica(
             config, storage.log, directory.hardState(), directory.doubt(),
-            storage.start.snapshots(), context.parts.snapshotPolicy(),
+            storage.start.snapshots(), parts.snapshotPolicy(),
             new PeerPublisher(storage.peerClusterId(), context.groupId(), memberId, aeron),
-            context.stateMachine(), context.parts.replicaLimits().with(context.parts.checkPolicy(clock)), events)
+            context.stateMachine(), parts.replicaLimits().with(parts.checkPolicy(clock)), events)
             .timedBy(clock, CycleBudget.quantumNs(config.heartbeatIntervalNs, context.groups()))
             .forDecider(context.dataDirectoryName(), NodeContext.UNSET == context.snapshotEntries());
-        replica.room().plan(context.budget().plan);
+        replica.room().plan(parts.budget().plan);
         if (null != archive)
         {
             archive.feedFrom(replica, storage.start, config);
         }
         final Raft raft = replica.raft();
         final ClusterReporter reporter = new ClusterReporter(
-            memberId, raft::clusterIdentity, text -> nodeEvents.errors.onError(new ClusterException(text)),
+            memberId, raft::clusterIdentity, text -> nodeEvents.errors.onError(NodeAccess.get().clusterException(text)),
             nodeEvents::warn, nodeEvents::info);
         replica.cluster(directory.cluster(), reporter);
         if (0 == raft.configurationIndex())
         {
-            SettingsCheck.checkReachable(context);
+            NodeAccess.get().checkReachable(context);
         }
-        if (!context.joining() && 1 == context.addresses.size())
+        if (!context.joining() && 1 == parts.addresses.size())
         {
             reporter.onLoneSettings(raft.configuration());
         }
@@ -102,7 +103,7 @@ final class NodeReplica
         catch (final IllegalArgumentException ex)
         {
             replica.free();
-            throw new ConfigurationException(List.of(ex.getMessage()));
+            throw NodeAccess.get().configurationException(List.of(ex.getMessage()));
         }
     }
 

@@ -29,20 +29,21 @@ final class NodeSecurity
      */
     static DriverSecurity open(final NodeContext context, final ErrorLog errors)
     {
-        if (!context.isSecured())
+        final PartSettings parts = PartSettings.of(context);
+        if (!parts.isSecured())
         {
             return null;
         }
         // This key grants the role of a member, and a copy under a usual umask leaves it readable for all.
         FileOwners.closeToOthers(Path.of(context.securityDirectoryName(), Credentials.KEY_FILE));
-        final NodeAddress own = context.listen();
+        final NodeAddress own = parts.listen();
         OwnHost.await(context.memberId(), own.host(), context.bootstrapTimeoutNs(), SystemNanoClock.INSTANCE, errors);
         final DriverSecurity security = new DriverSecurity(context.securityDirectoryName(),
             MORE_PARTNERS + PARTNERS_FOR_EACH_SESSION * context.sessionLimit() * context.groups(),
             context.securityPlain(), errors);
         final InetSocketAddress forClients = new InetSocketAddress(own.host(), own.clientPort());
         final InetSocketAddress http =
-            context.isHttpOn() ? HttpAddress.parse(context.httpEndpoint(), own.clientPort()) : null;
+            parts.isHttpOn() ? HttpAddress.parse(context.httpEndpoint(), own.clientPort()) : null;
         try
         {
             security.listen(new InetSocketAddress(own.host(), own.peerPort()),

@@ -47,6 +47,7 @@ final class NodeStorage
     private static final long SEAL_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final NodeContext context;
+    private final PartSettings parts;
     private final NanoClock clock;
     private final ErrorLog errors;
     private final Seal seal;
@@ -62,6 +63,7 @@ final class NodeStorage
     NodeStorage(final NodeContext context, final NanoClock clock, final ErrorLog errors)
     {
         this.context = context;
+        this.parts = PartSettings.of(context);
         this.clock = clock;
         this.errors = errors;
         this.seal = new Seal(Path.of(context.dataDirectoryName()));
@@ -78,9 +80,9 @@ final class NodeStorage
             FileStorage.open(path).close();
             seal.markLock();
         }
-        storage = context.storageWrapper.apply(FileStorage.open(path));
+        storage = parts.storageWrapper.apply(FileStorage.open(path));
         snapshotStorage =
-            context.storageWrapper.apply(FileStorage.open(path.resolve(MemberDirectory.SNAPSHOT_DIRECTORY)));
+            parts.storageWrapper.apply(FileStorage.open(path.resolve(MemberDirectory.SNAPSHOT_DIRECTORY)));
     }
 
     /** Opens log and snapshots. A long log takes minutes, so another thread verifies the snapshot meanwhile. */
@@ -88,7 +90,7 @@ final class NodeStorage
     {
         final AtomicBoolean isRefused = new AtomicBoolean();
         final CompletableFuture<Optional<SnapshotManifest>> intact = SnapshotStore.isIn(snapshotStorage) ?
-            SideTask.supply(context.threadName() + "-snapshots", errors,
+            SideTask.supply(parts.threadName() + "-snapshots", errors,
                 () -> SnapshotStore.newestIntact(snapshotStorage, snapshotConfig(), isRefused::get)) :
             CompletableFuture.completedFuture(Optional.empty());
         try
@@ -112,7 +114,7 @@ final class NodeStorage
         final RecoveryReport found = start.recovery();
         if (0 != found.doubtfulTo() && DoubtFile.Reason.NEW_DIRECTORY != found.doubtReason())
         {
-            errors.onError(new DoubtException(context.memberId(), found));
+            errors.onError(NodeAccess.get().doubtException(context.memberId(), found));
         }
     }
 
@@ -146,11 +148,11 @@ final class NodeStorage
         return new LogConfig()
             .segmentLength(context.segmentLength())
             .maxPayloadLength(Math.max(Block.MAX_LENGTH, SessionGate.payloadLength(context.maxCommandLength())))
-            .furtherSpareLength(context.parts.furtherSpareLength())
+            .furtherSpareLength(parts.furtherSpareLength())
             .durability(context.durability())
             .isMapped(WriteMode.MAPPED == context.writeMode())
             .corruptionPolicy(context.corruptionPolicy())
-            .hasPeers(context.joining() || context.addresses.size() > 1)
+            .hasPeers(context.joining() || parts.addresses.size() > 1)
             .errorHandler(errors)
             .fsyncPauseNs(context.forcePauseNs())
             .secret(new SecureRandom().nextLong())
@@ -176,7 +178,7 @@ final class NodeStorage
     {
         final AddressOverrides stored = AddressOverrides.load(storage);
         return stored.isEmpty() ? MemberLinks.overrides(
-            raft.configuration(), log.lastIndex(), context.own(), context.addresses) : stored;
+            raft.configuration(), log.lastIndex(), parts.own(), parts.addresses) : stored;
     }
 
     /**
@@ -195,7 +197,7 @@ final class NodeStorage
         {
             return Configuration.NONE;
         }
-        final List<NodeAddress> members = context.addresses;
+        final List<NodeAddress> members = parts.addresses;
         return Configuration.of(
             members.stream().mapToInt(NodeAddress::id).toArray(), new int[0],
             members.stream().collect(Collectors.toMap(NodeAddress::id, NodeAddress::endpoint)));
@@ -204,7 +206,7 @@ final class NodeStorage
     /** The settings of Raft, with the values that this start has found on disk or chosen at random. */
     RaftConfig raftConfig()
     {
-        final RaftConfig config = context.parts.raftConfig();
+        final RaftConfig config = parts.raftConfig();
         config.configuration = baseConfiguration();
         config.newIdentity = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
         config.randomSeed = ThreadLocalRandom.current().nextLong();

@@ -182,7 +182,7 @@ final class PrivateCluster implements AutoCloseable
             final NodeContext context = contextOf(members.size() + 1);
             context.conclude();
             members.add(new NodeParts(context, null).launch());
-            nodes.add(new UkehiNode(context, members.getLast()));
+            nodes.add(NodeAccess.get().node(context, members.getLast()));
             return;
         }
         client = UkehiClient.open(Settings.withDefaults(ClientContext::new)
@@ -231,7 +231,7 @@ final class PrivateCluster implements AutoCloseable
             .stateMachine(new Echo())
             .logger(new Silence())
             .errorHandler(error -> {});
-        context.isRehearsal = true;
+        PartSettings.of(context).isRehearsal = true;
         return context;
     }
 

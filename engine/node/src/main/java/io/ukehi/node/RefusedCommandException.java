@@ -3,9 +3,6 @@ package io.ukehi.node;
 /** The node did not accept a submitted command. It was certainly not applied. */
 public final class RefusedCommandException extends RuntimeException
 {
-    static final long BACK_PRESSURED = -2;
-    static final long CLOSED = -4;
-    static final long TOO_LARGE = -5;
     private static final long serialVersionUID = 1L;
 
     private final long code;
@@ -28,10 +25,10 @@ public final class RefusedCommandException extends RuntimeException
 
     private static String describe(final long code)
     {
-        if (BACK_PRESSURED == code)
+        if (CommandRing.BACK_PRESSURED == code)
         {
             return "the queue of commands is full: try again";
         }
-        return CLOSED == code ? "the node is closed" : "the command is longer than the configured maximum";
+        return CommandRing.CLOSED == code ? "the node is closed" : "the command is longer than the configured maximum";
     }
 }

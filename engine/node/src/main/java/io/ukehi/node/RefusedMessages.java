@@ -40,7 +40,7 @@ final class RefusedMessages
             reasons.put(text, reason);
         }
         reason.count.incrementAndGet();
-        reason.reports.report(ClusterException.class, () -> new ClusterException(
+        reason.reports.report(ClusterException.class, () -> NodeAccess.get().clusterException(
             "member " + memberId + " has refused a message of member " + fromId + ": " + text + ". " + adviceOn(text)));
     }
 

@@ -47,7 +47,7 @@ import java.util.stream.Stream;
  */
 record ServedNode(
     NodeContext context,
-    NodeCounters counters,
+    CounterValues counters,
     NodeEvents nodeEvents,
     NodeStorage storage,
     NodeArchive archive,
@@ -65,7 +65,7 @@ record ServedNode(
     /** Shorter than the time that the HTTP endpoint allows for a request. */
     private static final long ADMIN_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(4);
     private static final List<String> STATUS_NAMES =
-        Stream.of(NodeCounters.Kind.values()).map(kind -> camelCase(kind.label())).toList();
+        Stream.of(NodeCounters.Kind.values()).map(kind -> camelCase(CounterValues.labelOf(kind))).toList();
 
     /** All counters at one moment, and what has no counter. Another thread makes it, the duty cycle fills it. */
     private static final class Report
@@ -103,7 +103,7 @@ record ServedNode(
         }
 
         /** Duty-cycle thread, after it has set the counters. */
-        void fill(final int memberId, final NodeCounters counters, final Replica replica)
+        void fill(final int memberId, final CounterValues counters, final Replica replica)
         {
             for (int i = 0; i < KINDS.length; i++)
             {
@@ -146,13 +146,13 @@ record ServedNode(
     static HttpEndpoint open(
         final NodeContext context, final ServedMember member, final DriverSecurity security, final ErrorLog errors)
     {
-        if (!context.isHttpOn())
+        if (!PartSettings.of(context).isHttpOn())
         {
             return null;
         }
         HttpToken.closeToOthers(context.httpToken());
         final InetSocketAddress address =
-            HttpAddress.parse(context.httpEndpoint(), context.own().clientPort());
+            HttpAddress.parse(context.httpEndpoint(), PartSettings.of(context).own().clientPort());
         try
         {
             final boolean isShared =
@@ -522,8 +522,8 @@ record ServedNode(
             metrics.gauge("ukehi_disk_size_bytes", "Total space where the data directory is", disk.totalLength());
         }
         // All groups share the media driver.
-        final DirectorySpace shared =
-            0 == context.streamGroup() ? DirectorySpace.of(Path.of(context.aeronDirectoryName())) : null;
+        final DirectorySpace shared = 0 == PartSettings.of(context).streamGroup() ?
+            DirectorySpace.of(Path.of(context.aeronDirectoryName())) : null;
         if (null != shared)
         {
             metrics.gauge(

@@ -96,8 +96,8 @@ final class SettingsCheck
     static void checkReachable(final NodeContext context)
     {
         final List<String> problems = new ArrayList<>();
-        context.addresses.forEach(member -> member.checkReachable(problems));
-        if (!problems.isEmpty() && (context.addresses.size() > 1 || context.joining()))
+        context.parts.addresses.forEach(member -> member.checkReachable(problems));
+        if (!problems.isEmpty() && (context.parts.addresses.size() > 1 || context.joining()))
         {
             throw new ConfigurationException(problems);
         }
@@ -109,12 +109,12 @@ final class SettingsCheck
      */
     private static void checkExposure(final NodeContext context, final List<String> problems)
     {
-        if (context.isSecured() || SecuritySetting.isOff(context.securityDirectoryName()))
+        if (context.parts.isSecured() || SecuritySetting.isOff(context.securityDirectoryName()))
         {
             return;
         }
-        final InetSocketAddress own = new InetSocketAddress(context.listen().host(), 0);
-        final InetSocketAddress http = context.isHttpOn() ? HttpAddress.parse(context.httpEndpoint(), 0) : null;
+        final InetSocketAddress own = new InetSocketAddress(context.parts.listen().host(), 0);
+        final InetSocketAddress http = context.parts.isHttpOn() ? HttpAddress.parse(context.httpEndpoint(), 0) : null;
         if (isExposed(own))
         {
             problems.add(refusal(context, "this member at " + own.getHostString()));
@@ -155,7 +155,7 @@ final class SettingsCheck
     /** A member that serves other hosts is no experiment, so it must find its data again at its next start. */
     private static void checkLastingDirectory(final NodeContext context, final List<String> problems)
     {
-        if (!isExposed(new InetSocketAddress(context.listen().host(), 0)))
+        if (!isExposed(new InetSocketAddress(context.parts.listen().host(), 0)))
         {
             return;
         }
@@ -218,10 +218,10 @@ final class SettingsCheck
     {
         final List<String> wrong = new ArrayList<>();
         final String list = Objects.toString(context.members(), "");
-        context.addresses = hasLog ? NodeAddress.parseUnreachable(list, wrong) : NodeAddress.parse(list, wrong);
+        context.parts.addresses = hasLog ? NodeAddress.parseUnreachable(list, wrong) : NodeAddress.parse(list, wrong);
         wrong.forEach(problem -> problems.add(MEMBERS.property() + ": " + problem));
-        check(context.addresses.size() <= MAX_MEMBERS, MEMBERS, "1 to " + MAX_MEMBERS + " members");
-        check(!wrong.isEmpty() || null != context.own(), MEMBER_ID,
+        check(context.parts.addresses.size() <= MAX_MEMBERS, MEMBERS, "1 to " + MAX_MEMBERS + " members");
+        check(!wrong.isEmpty() || null != context.parts.own(), MEMBER_ID,
             "one of those in " + MEMBERS.property() + " (" + context.members() + ")");
         if (!Strings.isEmpty(context.listenHost()))
         {
@@ -250,7 +250,7 @@ final class SettingsCheck
     private void concludeDriver()
     {
         final boolean isExternal = DriverMode.EXTERNAL == context.driverMode();
-        if (context.isSecured())
+        if (context.parts.isSecured())
         {
             check(!isExternal, SECURITY_DIR,
                 "off or unset where " + DRIVER_MODE.property() + " is EXTERNAL, since that driver would not encrypt");
@@ -270,16 +270,16 @@ final class SettingsCheck
         }
         else if (Strings.isEmpty(context.aeronDirectoryName()))
         {
-            context.takenAeronDirectoryName(MemberDriver.directoryName(
+            context.aeronDirectoryName(MemberDriver.directoryName(
                 CommonContext.getAeronDirectoryName(), context.clusterId(), context.groupId(), context.memberId(),
                 Path.of(context.dataDirectoryName())));
-            context.isAeronDirectoryOwn = true;
+            context.parts.isAeronDirectoryOwn = true;
         }
     }
 
     private void checkHttp()
     {
-        check(!context.isHttpOn() || null != HttpAddress.parse(context.httpEndpoint(), 1), HTTP_ENDPOINT,
+        check(!context.parts.isHttpOn() || null != HttpAddress.parse(context.httpEndpoint(), 1), HTTP_ENDPOINT,
             "HOST:PORT, HOST or " + HttpAddress.OFF);
         final List<String> wrong = new ArrayList<>();
         HttpToken.read(context.httpToken(), wrong);

@@ -101,7 +101,7 @@ record ThreadLayout(boolean isWaiting, boolean isPolling, String text)
             return new ThreadLayout(false, false, has + "it waits with BACKOFF, because " + DRIVER_MODE_PROP_NAME +
                 " is " + context.driverMode());
         }
-        if (context.isIdleStrategySet())
+        if (NodeAccess.get().isIdleStrategySet(context))
         {
             return new ThreadLayout(NodeContext.Idle.WAIT == idle, false, has + "it waits with " + idle + ", as " +
                 IDLE_STRATEGY_PROP_NAME + " says");

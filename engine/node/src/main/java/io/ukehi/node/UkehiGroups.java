@@ -104,7 +104,7 @@ public final class UkehiGroups implements AutoCloseable
         }
         for (int id = 0; id < contexts.length; id++)
         {
-            contexts[id].reservedDisk = first.reservedDisk;
+            contexts[id].parts.reservedDisk = first.parts.reservedDisk;
             if (Strings.isEmpty(contexts[id].securityDirectoryName()))
             {
                 contexts[id].securityDirectoryName(first.securityDirectoryName());
@@ -133,7 +133,7 @@ public final class UkehiGroups implements AutoCloseable
     private static void checkProtection(final NodeContext[] contexts)
     {
         final List<String> problems = new ArrayList<>();
-        checkShared(contexts, NodeContext.SECURITY_DIR_PROP_NAME, NodeContext::isSecured, problems);
+        checkShared(contexts, NodeContext.SECURITY_DIR_PROP_NAME, each -> each.parts.isSecured(), problems);
         checkShared(contexts, NodeContext.HTTP_TOKEN_PROP_NAME, each -> !Strings.isEmpty(each.httpToken()), problems);
         if (!problems.isEmpty())
         {
@@ -180,13 +180,13 @@ public final class UkehiGroups implements AutoCloseable
             Stream.of(contexts).forEach(this::checkDirectory);
         }
         // Each budget goes by the shared memory that is free before the driver takes any.
-        Stream.of(contexts).forEach(NodeContext::budget);
+        Stream.of(contexts).forEach(context -> context.parts.budget());
         if (DriverMode.EXTERNAL != first.driverMode())
         {
             security = NodeSecurity.open(first, errors);
             driver = new SharedDriver(
                 first.parts.driverSettings(), contexts.length, first.parts.peersContext().lengthPerPeer(),
-                first.layout().isWaiting(), security, first.budget().newClientStreams(errors), errors,
+                first.parts.layout().isWaiting(), security, first.parts.budget().newClientStreams(errors), errors,
                 SystemNanoClock.INSTANCE);
         }
         final List<ServedMember> served = new ArrayList<>();

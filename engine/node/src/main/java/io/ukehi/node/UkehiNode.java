@@ -58,21 +58,23 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class UkehiNode implements AutoCloseable
 {
     /** Result of {@link #offer}: the queue is full now, or holds about a second of work for the state machine. */
-    public static final long BACK_PRESSURED = RefusedCommandException.BACK_PRESSURED;
+    public static final long BACK_PRESSURED = CommandRing.BACK_PRESSURED;
 
     /** Result of {@link #offer}: the node is closed or has failed. */
-    public static final long CLOSED = RefusedCommandException.CLOSED;
+    public static final long CLOSED = CommandRing.CLOSED;
 
     /** Result of {@link #offer}: the command is longer than {@link NodeContext#maxCommandLength()}. */
-    public static final long TOO_LARGE = RefusedCommandException.TOO_LARGE;
+    public static final long TOO_LARGE = CommandRing.TOO_LARGE;
 
     private final NodeContext context;
     private final NodeParts parts;
+    private final NodeCounters counters;
 
     UkehiNode(final NodeContext context, final NodeParts parts)
     {
         this.context = context;
         this.parts = parts;
+        this.counters = new NodeCounters(parts.counters);
     }
 
     /**
@@ -432,7 +434,7 @@ public final class UkehiNode implements AutoCloseable
     /** The value of a counter. */
     public long counter(final NodeCounters.Kind kind)
     {
-        return parts.counters.get(kind);
+        return counters.get(kind);
     }
 
     /** Duty cycles since the start. Any thread; may be a moment old. */

@@ -33,7 +33,7 @@ final class WarmUp implements Rehearsal.Scene
     private static final AtomicInteger MEMBER_COUNT = new AtomicInteger();
 
     private final NodeContext context;
-    private final NodeCounters counters;
+    private final CounterValues counters;
     private final NodeEvents events;
     /** Null with an external media driver. */
     private final ClientStreams streams;
@@ -49,7 +49,7 @@ final class WarmUp implements Rehearsal.Scene
     /** @param isAlone whether the member is the only one of its cluster, so that it leads from its start. */
     WarmUp(
         final NodeContext context,
-        final NodeCounters counters,
+        final CounterValues counters,
         final NodeEvents events,
         final ClientStreams streams,
         final BooleanSupplier isAlone)
@@ -64,7 +64,7 @@ final class WarmUp implements Rehearsal.Scene
     /** After the member has started. */
     void start()
     {
-        isCounted.set(!context.isRehearsal && 0 == context.streamGroup());
+        isCounted.set(!PartSettings.of(context).isRehearsal && 0 == PartSettings.of(context).streamGroup());
         if (isCounted.get() && 1 == MEMBER_COUNT.incrementAndGet() && context.warmUp())
         {
             rehearsal.start();
@@ -124,7 +124,8 @@ final class WarmUp implements Rehearsal.Scene
             return HEAP_LENGTH / MIB + " MiB of free heap";
         }
         final String place = DriverDirectory.nameOf(CommonContext.getAeronDirectoryName(), DriverDirectory.REHEARSAL);
-        if (context.budget().totalLength() + (null == streams ? length : 0) > MachineLimits.memoryBytes() ||
+        final NodeBudget budget = PartSettings.of(context).budget();
+        if (budget.totalLength() + (null == streams ? length : 0) > MachineLimits.memoryBytes() ||
             DriverDirectory.usableLength(DriverDirectory.choose(place, length)) < 2 * length ||
             null != streams && !streams.lend(length))
         {

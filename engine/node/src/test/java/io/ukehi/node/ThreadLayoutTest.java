@@ -75,7 +75,7 @@ class ThreadLayoutTest
             .memberId(1).useAgentInvoker(true).dataDirectoryName(directory.toString())
             .stateMachine((header, in, at, length, reply) -> {});
         final NodeParts parts = new NodeParts(context.conclude(), null);
-        try (UkehiNode node = new UkehiNode(context, parts.launch()))
+        try (UkehiNode node = NodeAccess.get().node(context, parts.launch()))
         {
             // The flusher may finish a command within one cycle, but not all of them.
             boolean wasInFlight = false;

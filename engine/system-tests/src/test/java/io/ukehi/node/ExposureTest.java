@@ -64,8 +64,8 @@ class ExposureTest
     {
         assertTrue(refusal(at(host)::conclude).contains("ukehi.security.dir=off"));
         refusal(at(host).securityDirectoryName("").securityPlain(true)::conclude);
-        assertFalse(at(host).securityDirectoryName("off").conclude().isSecured());
-        assertTrue(at(host).securityDirectoryName(certificates()).conclude().isSecured());
+        assertFalse(at(host).securityDirectoryName("off").conclude().parts.isSecured());
+        assertTrue(at(host).securityDirectoryName(certificates()).conclude().parts.isSecured());
     }
 
     @Test
@@ -107,9 +107,9 @@ class ExposureTest
     @ValueSource(strings = {"localhost", "127.0.0.2", "[::1]"})
     void shouldNeedNothingOnLoopback(final String host)
     {
-        assertFalse(at(host).httpEndpoint(host).conclude().isSecured());
-        assertFalse(at("192.0.2.1").listenHost(host).conclude().isSecured());
-        assertFalse(at(host).driverMode(DriverMode.EXTERNAL).aeronDirectoryName("driver").conclude().isSecured());
+        assertFalse(at(host).httpEndpoint(host).conclude().parts.isSecured());
+        assertFalse(at("192.0.2.1").listenHost(host).conclude().parts.isSecured());
+        assertFalse(at(host).driverMode(DriverMode.EXTERNAL).aeronDirectoryName("driver").conclude().parts.isSecured());
     }
 
     @ParameterizedTest

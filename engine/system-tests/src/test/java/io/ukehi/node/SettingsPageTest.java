@@ -69,6 +69,6 @@ class SettingsPageTest
         assertTrue(refusal.contains("\"ukehi certificates pki cluster:member\""), refusal);
 
         Tool.run(0, "certificates", directory.resolve("pki").toString(), "cluster:member");
-        assertTrue(NodeContext.load(file).stateMachine(new KvStateMachine()).conclude().isSecured());
+        assertTrue(NodeContext.load(file).stateMachine(new KvStateMachine()).conclude().parts.isSecured());
     }
 }

@@ -17,9 +17,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(30)
-class NodeCountersTest
+class CounterValuesTest
 {
-    private final NodeCounters counters = new NodeCounters();
+    private final CounterValues counters = new CounterValues();
 
     @Test
     void shouldSayAtFirstThatTheNodeRecoversAndKnowsNoLeader()
