@@ -27,11 +27,11 @@ final class ClientMemory
 
     final BufferPool requestPool;
     final BufferPool replyPool;
-    final BufferPool subscriberPool;
+    public final BufferPool subscriberPool;
     /** The streams to and from the clients of all groups; null with an external media driver. */
-    final ClientStreams streams;
+    public final ClientStreams streams;
     /** When any group was last busy, so that the subscribers of all give way. */
-    final AtomicLong busyNs;
+    public final AtomicLong busyNs;
 
     /** The budget's limit of clients, or less if the process has too few file descriptors. */
     volatile int clientLimit;
@@ -50,7 +50,7 @@ final class ClientMemory
     /**
      * @param shared the media driver of all groups in this process; null if the node has its own or an external one.
      */
-    ClientMemory(final NodeContext context, final SharedDriver shared, final ErrorHandler errors)
+    public ClientMemory(final NodeContext context, final SharedDriver shared, final ErrorHandler errors)
     {
         budget = PartSettings.of(context).budget();
         clientLimit = budget.clients;
@@ -97,7 +97,7 @@ final class ClientMemory
     }
 
     /** Any thread. */
-    void measure(final Metrics metrics)
+    public void measure(final Metrics metrics)
     {
         final Map<String, Double> limitByPart = new LinkedHashMap<>();
         final Map<String, Double> usedByPart = new LinkedHashMap<>();

@@ -26,7 +26,7 @@ final class ClusterReporter implements ClusterListener
      * @param warning  receives a text that needs no action, for the log.
      * @param info     receives a text about no problem, for the log.
      */
-    ClusterReporter(
+    public ClusterReporter(
         final int memberId, final LongSupplier identity, final Consumer<String> report, final Consumer<String> warning,
         final Consumer<String> info)
     {

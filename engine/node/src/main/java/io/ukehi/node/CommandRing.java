@@ -6,16 +6,16 @@ import org.agrona.BitUtil;
 /** The ring buffer for the embedding program's commands: its length, and the codes with which it refuses one. */
 final class CommandRing
 {
-    static final long BACK_PRESSURED = -2;
-    static final long CLOSED = -4;
-    static final long TOO_LARGE = -5;
+    public static final long BACK_PRESSURED = -2;
+    public static final long CLOSED = -4;
+    public static final long TOO_LARGE = -5;
 
     private CommandRing()
     {
     }
 
     /** Length of the ring in bytes. A message in it may have an eighth of that. */
-    static int ringLength(final int wanted, final int maxCommandLength)
+    public static int ringLength(final int wanted, final int maxCommandLength)
     {
         final int least = 8 * (maxCommandLength + CommandEntryDecoder.BLOCK_LENGTH + BitUtil.CACHE_LINE_LENGTH);
         return BitUtil.findNextPositivePowerOfTwo(Math.max(wanted, least));

@@ -28,7 +28,7 @@ final class CounterValues implements AutoCloseable
     private final Counter[] counters = new Counter[KINDS.length];
     private boolean isClosed;
 
-    CounterValues()
+    public CounterValues()
     {
         set(Kind.ROLE, NodeRole.RECOVERING.value());
         set(Kind.LEADER_ID, -1);
@@ -40,13 +40,13 @@ final class CounterValues implements AutoCloseable
     }
 
     /** The name in the label of the Aeron counter. */
-    static String labelOf(final Kind kind)
+    public static String labelOf(final Kind kind)
     {
         return kind.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /** Publishes the values in the media driver's counters file. */
-    void publish(final Aeron aeron, final long clusterId, final int groupId, final int memberId)
+    public void publish(final Aeron aeron, final long clusterId, final int groupId, final int memberId)
     {
         for (final Kind kind : KINDS)
         {
@@ -65,7 +65,7 @@ final class CounterValues implements AutoCloseable
     }
 
     /** Duty-cycle thread. */
-    void set(final Kind kind, final long value)
+    public void set(final Kind kind, final long value)
     {
         stage(kind, value);
         show(kind.ordinal());
@@ -75,12 +75,12 @@ final class CounterValues implements AutoCloseable
      * Duty-cycle thread: a value for the next {@link #showStaged()}. The JVM takes half a second to compile a method
      * that calls {@link #set} for every counter.
      */
-    void stage(final Kind kind, final long value)
+    public void stage(final Kind kind, final long value)
     {
         staged[kind.ordinal()] = value;
     }
 
-    void showStaged()
+    public void showStaged()
     {
         for (int i = 0; i < staged.length; i++)
         {
@@ -110,7 +110,7 @@ final class CounterValues implements AutoCloseable
     }
 
     /** Adds the values with their names in Prometheus. Any thread. */
-    void measure(final Metrics metrics)
+    public void measure(final Metrics metrics)
     {
         for (final Kind kind : KINDS)
         {

@@ -36,7 +36,7 @@ record CycleStack(List<StackTraceElement> frames, boolean isRunnable)
     }
 
     /** The frames within the agent's class. The thread is the one that runs the cycle, or null if there is none. */
-    static CycleStack of(final Thread thread, final Class<?> agent)
+    public static CycleStack of(final Thread thread, final Class<?> agent)
     {
         final List<StackTraceElement> all = null == thread ? List.of() : List.of(thread.getStackTrace());
         // The frames of a program that invokes the node are no part of the cycle.

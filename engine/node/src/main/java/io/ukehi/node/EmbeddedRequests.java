@@ -42,14 +42,14 @@ final class EmbeddedRequests
     private volatile boolean isClosed;
 
     /** @param sessionId the session id that the embedding program has at the replica. */
-    EmbeddedRequests(final long sessionId, final NodeFutures newFutures)
+    public EmbeddedRequests(final long sessionId, final NodeFutures newFutures)
     {
         this.newFutures = newFutures;
         this.sessionId = sessionId;
     }
 
     /** Any thread: as {@code UkehiNode.query}. */
-    CompletableFuture<QueryResult> query(
+    public CompletableFuture<QueryResult> query(
         final Consistency consistency,
         final long maxLagNs,
         final DirectBuffer buffer,
@@ -84,13 +84,13 @@ final class EmbeddedRequests
     }
 
     /** Any thread: as {@link NodeAdmin#ask}. */
-    CompletableFuture<AdminResult> ask(final AdminOperation operation, final int targetId, final String member)
+    public CompletableFuture<AdminResult> ask(final AdminOperation operation, final int targetId, final String member)
     {
         return ask((admin, answer) -> admin.ask(operation, targetId, member, answer));
     }
 
     /** Any thread: the duty cycle makes a call of {@link NodeAdmin}, whose answer completes the future. */
-    CompletableFuture<AdminResult> ask(final BiConsumer<NodeAdmin, NodeAdmin.Answer> request)
+    public CompletableFuture<AdminResult> ask(final BiConsumer<NodeAdmin, NodeAdmin.Answer> request)
     {
         final CompletableFuture<AdminResult> future = newFutures.create();
         asked.add(future);
@@ -119,7 +119,7 @@ final class EmbeddedRequests
     }
 
     /** Duty-cycle thread: passes requests on, up to a limit. Returns their number. */
-    int poll(final Replica replica, final NodeAdmin admin, final int limit)
+    public int poll(final Replica replica, final NodeAdmin admin, final int limit)
     {
         int count = 0;
         for (BiConsumer<Replica, NodeAdmin> request; count < limit && null != (request = queue.poll()); count++)
@@ -130,14 +130,14 @@ final class EmbeddedRequests
     }
 
     /** Whether the program has neither cancelled the future of a query, nor ended it by a timeout. */
-    boolean isAwaited(final long id)
+    public boolean isAwaited(final long id)
     {
         final CompletableFuture<QueryResult> future = queries.get(id);
         return null != future && !future.isDone();
     }
 
     /** Duty-cycle thread. */
-    void onQueryEnded(
+    public void onQueryEnded(
         final long id,
         final QueryCode code,
         final long index,
@@ -154,13 +154,13 @@ final class EmbeddedRequests
     }
 
     /** Accepts no more requests. Allocates nothing. */
-    void refuse()
+    public void refuse()
     {
         isClosed = true;
     }
 
     /** Ends all open requests without an answer. The duty cycle calls it last, and may repeat that after an error. */
-    void close()
+    public void close()
     {
         refuse();
         for (final Long id : queries.keySet())

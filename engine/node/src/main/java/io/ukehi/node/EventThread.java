@@ -21,7 +21,7 @@ import org.agrona.concurrent.NanoClock;
 final class EventThread
 {
     static final int CAPACITY = 1024;
-    static final long SLOW_NS = TimeUnit.SECONDS.toNanos(1);
+    public static final long SLOW_NS = TimeUnit.SECONDS.toNanos(1);
 
     /** A full queue keeps the newest event of each kind, so that the recipient ends up with the present state. */
     enum Kind

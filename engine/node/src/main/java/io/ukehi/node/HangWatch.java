@@ -65,7 +65,7 @@ final class HangWatch implements Agent
      * @param startIndex the last index of the log at the start.
      * @param stacks     supplies null while no thread is to run the cycle.
      */
-    HangWatch(
+    public HangWatch(
         final String name,
         final CommandWatch.Watched watched,
         final long startIndex,
@@ -83,7 +83,7 @@ final class HangWatch implements Agent
     }
 
     /** Why the member is not live; null while its duty cycle moves. Any thread. */
-    String problem()
+    public String problem()
     {
         // Anybody can ask for the health, so only the log names the application's code.
         return State.HANGING == look() ? "the member hangs: it " + WHAT : null;

@@ -180,7 +180,7 @@ final class InvokedCycle
     }
 
     /** Whether this thread was the last one to invoke the node. */
-    boolean isInvoker()
+    public boolean isInvoker()
     {
         return Thread.currentThread() == invoker;
     }

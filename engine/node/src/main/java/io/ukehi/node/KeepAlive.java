@@ -22,7 +22,7 @@ final class KeepAlive
      * @param lastWords runs before the process may end.
      * @param limitNs   how long the process stays alive after {@link #limit()}.
      */
-    KeepAlive(final String threadName, final Runnable lastWords, final long limitNs)
+    public KeepAlive(final String threadName, final Runnable lastWords, final long limitNs)
     {
         this.lastWords = lastWords;
         this.limitNs = limitNs;
@@ -31,7 +31,7 @@ final class KeepAlive
     }
 
     /** From now until {@link #release()} the process stays alive. Idempotent. */
-    synchronized void hold()
+    public synchronized void hold()
     {
         if (!isReleased && Thread.State.NEW == thread.getState())
         {
@@ -56,21 +56,21 @@ final class KeepAlive
     }
 
     /** The node has stopped, and waits for a heap that may never have room again. Allocates nothing. */
-    void limit()
+    public void limit()
     {
         isLimited = true;
         LockSupport.unpark(thread);
     }
 
     /** Idempotent. */
-    synchronized void release()
+    public synchronized void release()
     {
         isReleased = true;
         LockSupport.unpark(thread);
     }
 
     /** After {@link #release()}, so that a closed node leaves no thread. */
-    void awaitEnd()
+    public void awaitEnd()
     {
         Waiting.until(() -> !isReleased || !thread.isAlive(), System.nanoTime() + END_TIMEOUT_NS);
     }

@@ -12,7 +12,7 @@ import org.agrona.concurrent.NanoClock;
  */
 final class LimitedReports
 {
-    static final int BURST = 10;
+    public static final int BURST = 10;
     static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final ErrorLog errors;
@@ -20,7 +20,7 @@ final class LimitedReports
     /** Each report moves this time on by an interval. A report is allowed for each whole interval since then. */
     private long spentNs;
 
-    LimitedReports(final ErrorLog errors, final NanoClock clock)
+    public LimitedReports(final ErrorLog errors, final NanoClock clock)
     {
         this.errors = errors;
         this.clock = clock;
@@ -28,7 +28,7 @@ final class LimitedReports
     }
 
     /** @param error makes the exception, and is called only if the error handler gets it. */
-    void report(final Class<? extends Throwable> kind, final Supplier<Throwable> error)
+    public void report(final Class<? extends Throwable> kind, final Supplier<Throwable> error)
     {
         final long nowNs = clock.nanoTime();
         final long savedNs = Math.min(nowNs - spentNs, BURST * INTERVAL_NS);

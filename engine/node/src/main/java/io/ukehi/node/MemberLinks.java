@@ -29,7 +29,7 @@ final class MemberLinks
     private final Runnable onCorrected;
     private AddressOverrides overrides;
     /** Any thread: where clients reach the members, as {@code ID=HOST:PORT} with commas; empty if none is known. */
-    volatile String clientEndpoints = "";
+    public volatile String clientEndpoints = "";
     private long correctionDueNs;
     private boolean hasTime;
 
@@ -68,7 +68,7 @@ final class MemberLinks
     }
 
     /** Reports that the cluster knows this member by another log id. */
-    void onReplaced(final int nodeId)
+    public void onReplaced(final int nodeId)
     {
         errors.onError(new IllegalStateException("the log of member " + nodeId + " is not the one that the cluster " +
             "knows. Acknowledged entries are lost here, so it does not vote. Remove it and add it again, or add " +
@@ -100,7 +100,7 @@ final class MemberLinks
     }
 
     /** Writes changed addresses into the log, if this member leads. Returns the work done. */
-    int doWork(final Raft raft, final long nowNs)
+    public int doWork(final Raft raft, final long nowNs)
     {
         if (overrides.isEmpty() || hasTime && nowNs - correctionDueNs < 0)
         {

@@ -38,7 +38,8 @@ final class NestedDirectory
      * @param groupId {@link IdentityFile#ofGroups} for a directory that holds those of several groups.
      * @throws StorageException if the member's data is one level too deep.
      */
-    static void check(final Path directory, final int groupId, final NodeContext context, final NodeEvents events)
+    public static void check(
+        final Path directory, final int groupId, final NodeContext context, final NodeEvents events)
     {
         if (!Files.isDirectory(directory) || !Files.isReadable(directory) || hasData(directory))
         {

@@ -107,7 +107,7 @@ final class NodeAdmin
     }
 
     /** Begins to transfer leadership because the node is being closed, which no operator has asked for. */
-    void handOverBeforeClose(final Answer answer)
+    public void handOverBeforeClose(final Answer answer)
     {
         final AdminCode code = transferTo(ANYBODY);
         if (AdminCode.STARTED == code)
@@ -170,7 +170,7 @@ final class NodeAdmin
     }
 
     /** See {@link LearnerDelay}. 0 if this member does not lead. */
-    long learnerDelayMs()
+    public long learnerDelayMs()
     {
         return TimeUnit.NANOSECONDS.toMillis(learnerDelayNs);
     }

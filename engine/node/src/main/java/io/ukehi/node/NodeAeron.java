@@ -38,17 +38,17 @@ final class NodeAeron implements PeerLink, PeerLinkListener
     private static final long LISTEN_TIMEOUT_NS = 5_000_000_000L;
     private static final long LISTEN_POLL_NS = 200_000;
 
-    final NodeDriver driver;
+    public final NodeDriver driver;
     private final DriverSettings settings;
     private final AeronPeersContext peersContext;
     private final ClientFrontendConfig frontendConfig;
     private final ErrorLog errors;
     private final FileDescriptors descriptors;
-    final DropCounters drops;
+    public final DropCounters drops;
     private final NanoClock clock;
     /** Null with security off. Set before the node listens. */
-    DriverSecurity security;
-    final ClientMemory memory;
+    public DriverSecurity security;
+    public final ClientMemory memory;
     private Aeron aeron;
     private AeronPeers peers;
     private ClientFrontend frontend;
@@ -58,7 +58,7 @@ final class NodeAeron implements PeerLink, PeerLinkListener
     private Exception ownChannelError;
     private boolean isListening;
 
-    NodeAeron(
+    public NodeAeron(
         final NodeContext context,
         final NodeDriver driver,
         final ClientMemory memory,
@@ -82,14 +82,14 @@ final class NodeAeron implements PeerLink, PeerLinkListener
     }
 
     /** Peers and clients each get their own, so that many clients cannot keep a peer out of the log. */
-    VersionReports newVersionReports()
+    public VersionReports newVersionReports()
     {
         return new VersionReports(
             settings.memberId(), clock, text -> errors.onError(NodeAccess.get().clusterException(text)));
     }
 
     /** The driver has a new Aeron client. */
-    void onConnected(final Aeron client)
+    public void onConnected(final Aeron client)
     {
         aeron = client;
         if (null != adapter)
@@ -105,7 +105,8 @@ final class NodeAeron implements PeerLink, PeerLinkListener
      * @param peerReceiver   receives the messages of peers.
      * @param peerIntroducer introduces this node to its peers.
      */
-    void listen(final PeerAdapter peerAdapter, final FragmentHandler peerReceiver, final IntPredicate peerIntroducer)
+    public void listen(
+        final PeerAdapter peerAdapter, final FragmentHandler peerReceiver, final IntPredicate peerIntroducer)
     {
         adapter = peerAdapter;
         receiver = peerReceiver;
@@ -140,7 +141,7 @@ final class NodeAeron implements PeerLink, PeerLinkListener
      * Waits until the node listens for peers. A node that its peers cannot reach must not start; usually its port is in
      * use.
      */
-    void awaitListening()
+    public void awaitListening()
     {
         final AwakeTimeout timeout = new AwakeTimeout(LISTEN_TIMEOUT_NS, clock);
         while (!peers.isListening())
@@ -159,18 +160,18 @@ final class NodeAeron implements PeerLink, PeerLinkListener
         isListening = true;
     }
 
-    AeronPeers peers()
+    public AeronPeers peers()
     {
         return peers;
     }
 
     /** Lets the budget see what is in use. There must be a media driver. */
-    void measure(final Replica replica, final long nowNs)
+    public void measure(final Replica replica, final long nowNs)
     {
         memory.doWork(aeron, peers, replica, nowNs);
     }
 
-    ClientFrontend frontend()
+    public ClientFrontend frontend()
     {
         return frontend;
     }
@@ -223,7 +224,7 @@ final class NodeAeron implements PeerLink, PeerLinkListener
     }
 
     /** Tells the clients, and closes the links to them and to the peers. */
-    void closeLinks()
+    public void closeLinks()
     {
         CloseHelper.closeAll(driver.isOpen() ? errors : error -> {}, frontend, peers, driver::endClaim);
     }

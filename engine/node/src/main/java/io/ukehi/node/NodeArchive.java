@@ -29,7 +29,7 @@ final class NodeArchive implements AutoCloseable
     private static final long END_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
     private static final double NS_PER_SECOND = 1e9;
 
-    final ArchiveLink link = new ArchiveLink();
+    public final ArchiveLink link = new ArchiveLink();
 
     private final NodeContext context;
     private ArchiveLink.Member member;
@@ -38,13 +38,13 @@ final class NodeArchive implements AutoCloseable
     private volatile boolean isEnding;
     private volatile boolean isGivenUp;
 
-    NodeArchive(final NodeContext context)
+    public NodeArchive(final NodeContext context)
     {
         this.context = context;
     }
 
     /** Connects the archive to a replica that has not started yet. */
-    void feedFrom(final Replica replica, final MemberStart start, final RaftConfig config)
+    public void feedFrom(final Replica replica, final MemberStart start, final RaftConfig config)
     {
         member = start.forArchive(config, Platform.kubernetesNamespace(), context.groups(),
             new ReadOnlyStorage(Path.of(context.dataDirectoryName())), NodeStorage.snapshotFiles(context));
@@ -52,7 +52,7 @@ final class NodeArchive implements AutoCloseable
     }
 
     /** @param threads makes a thread whose error stops the node. */
-    void start(final Function<Runnable, NodeThread> threads, final ErrorLog errorLog)
+    public void start(final Function<Runnable, NodeThread> threads, final ErrorLog errorLog)
     {
         errors = errorLog;
         final Archiver archiver = new Archiver(
@@ -92,7 +92,7 @@ final class NodeArchive implements AutoCloseable
     }
 
     /** Any thread. */
-    void describe(final Map<String, Object> status)
+    public void describe(final Map<String, Object> status)
     {
         status.put("archivedIndex", link.end.last());
         status.put("archiveLagSeconds", TimeUnit.NANOSECONDS.toSeconds(link.lagNs));
@@ -101,7 +101,7 @@ final class NodeArchive implements AutoCloseable
     }
 
     /** Any thread. */
-    void measure(final Metrics metrics)
+    public void measure(final Metrics metrics)
     {
         metrics.gauge("ukehi_archive_index", "Newest index in the archive", link.end.last());
         metrics.gauge("ukehi_archive_lag_seconds",

@@ -35,7 +35,7 @@ import org.agrona.ErrorHandler;
 final class NodeBudget
 {
     /** Leaves a place for the timer {@link Services#SPARE_TIMER_ID}. */
-    static final int MAX_TIMER_LIMIT = Services.MAX_TIMERS - 1;
+    public static final int MAX_TIMER_LIMIT = Services.MAX_TIMERS - 1;
 
     private static final long MIB = 1 << 20;
 
@@ -90,9 +90,9 @@ final class NodeBudget
      * @param sharedFree free bytes where the media driver will have its files.
      * @param disk       size of the data directory's file system; {@link Long#MAX_VALUE} if it does not say.
      */
-    record Machine(long heap, long memory, long sharedFree, long disk)
+    public record Machine(long heap, long memory, long sharedFree, long disk)
     {
-        static Machine of(final NodeContext context)
+        public static Machine of(final NodeContext context)
         {
             final String name = context.aeronDirectoryName();
             return new Machine(Runtime.getRuntime().maxMemory(), MachineLimits.memoryBytes(),
@@ -112,16 +112,16 @@ final class NodeBudget
         }
     }
 
-    final int clients;
+    public final int clients;
     final int timerLimit;
-    final long keptRepliesLength;
-    final RoomPlan plan;
+    public final long keptRepliesLength;
+    public final RoomPlan plan;
     /** The capacities on the disk as it is at the start. */
     final Room room;
     final long diskShare;
-    final long requestPoolLength;
-    final long replyPoolLength;
-    final long subscriberPoolLength;
+    public final long requestPoolLength;
+    public final long replyPoolLength;
+    public final long subscriberPoolLength;
     /**
      * Shared memory for the streams to and from clients; 0 with an external media driver, whose memory is not this
      * node's.
@@ -133,7 +133,7 @@ final class NodeBudget
     private final long driverLength;
     private final long membersLength;
 
-    NodeBudget(final NodeContext context, final Machine machine)
+    public NodeBudget(final NodeContext context, final Machine machine)
     {
         this.context = context;
         this.machine = machine;
@@ -213,7 +213,7 @@ final class NodeBudget
     }
 
     /** Bytes of direct memory that a node needs without its state machine. */
-    static long directLength(final NodeContext context)
+    public static long directLength(final NodeContext context)
     {
         return CommandRing.ringLength(context.commandQueueLength(), context.maxCommandLength()) +
             Pushes.directLength(context.pushRetention(), context.maxReplyLength()) + context.maxReplyLength() +
@@ -296,13 +296,13 @@ final class NodeBudget
     }
 
     /** Most memory that the process takes. */
-    long totalLength()
+    public long totalLength()
     {
         return lengthWithoutClients(room.keys()) + streamsLength;
     }
 
     /** Null with an external media driver. */
-    ClientStreams newClientStreams(final ErrorHandler errors)
+    public ClientStreams newClientStreams(final ErrorHandler errors)
     {
         return 0 == streamsLength ? null : new ClientStreams(
             streamsLength, driverLength, context.groups() * clients,
@@ -311,7 +311,7 @@ final class NodeBudget
     }
 
     /** A line for each kind of resource. */
-    List<String> describe()
+    public List<String> describe()
     {
         final String each = 1 == context.groups() ? "" : " for each group";
         final long heap = machine.heap / context.groups();
@@ -358,7 +358,7 @@ final class NodeBudget
     }
 
     /** What does not fit, each with its remedy. */
-    List<String> warnings()
+    public List<String> warnings()
     {
         final List<String> warnings = new ArrayList<>();
         final boolean isLimited = 0 != context.sharedMemoryLimit() && 0 != streamsLength;

@@ -45,7 +45,7 @@ final class NodeClients implements AutoCloseable
      * @param identity of the node's cluster, as the node tells it to clients.
      * @param errors   of the node, for a client without an error handler of its own.
      */
-    NodeClients(
+    public NodeClients(
         final NodeContext context,
         final Supplier<String> members,
         final LongSupplier identity,
@@ -60,7 +60,7 @@ final class NodeClients implements AutoCloseable
     }
 
     /** The client with default settings. If the program has closed it, this opens another. */
-    AsyncClient shared()
+    public AsyncClient shared()
     {
         lock.lock();
         try
@@ -74,7 +74,7 @@ final class NodeClients implements AutoCloseable
         }
     }
 
-    AsyncClient open(final ClientContext settings)
+    public AsyncClient open(final ClientContext settings)
     {
         lock.lock();
         try
@@ -130,7 +130,7 @@ final class NodeClients implements AutoCloseable
      * The duty cycle has failed. If it ran the media driver, or that has failed too, the clients can reach nobody, and
      * would only time out and blame the driver. With another driver they go on with the other members.
      */
-    void onFailed(final Throwable cause, final boolean hasDriverFailed)
+    public void onFailed(final Throwable cause, final boolean hasDriverFailed)
     {
         if (!hasDriverFailed && (DriverMode.INVOKER != context.driverMode() || context.groups() > 1))
         {
@@ -149,7 +149,7 @@ final class NodeClients implements AutoCloseable
     }
 
     /** After {@link #onFailed}, so that the program hears of its calls before the process ends. */
-    void awaitAborted()
+    public void awaitAborted()
     {
         if (null != failure)
         {

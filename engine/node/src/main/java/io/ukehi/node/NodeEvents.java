@@ -50,8 +50,8 @@ final class NodeEvents
         }
     }
 
-    final EventHistory history = new EventHistory();
-    final ErrorLog errors = new ErrorLog(this::onError);
+    public final EventHistory history = new EventHistory();
+    public final ErrorLog errors = new ErrorLog(this::onError);
     private final NodeContext context;
     private final String name;
     private final ErrorPrinter errorLines;
@@ -64,7 +64,7 @@ final class NodeEvents
     private Membership members;
     private long snapshotIndex;
 
-    NodeEvents(final NodeContext context, final NanoClock clock)
+    public NodeEvents(final NodeContext context, final NanoClock clock)
     {
         this.context = context;
         final boolean isAlone = 1 == context.groups();
@@ -82,7 +82,7 @@ final class NodeEvents
     }
 
     /** Idempotent. */
-    void start()
+    public void start()
     {
         logThread.start();
         recipients.forEach(recipient -> recipient.thread.start());
@@ -110,7 +110,7 @@ final class NodeEvents
     }
 
     /** Waits a moment for the logger, because a program may exit as soon as it learns that its node has failed. */
-    void awaitLogger()
+    public void awaitLogger()
     {
         final CompletableFuture<Void> written = new CompletableFuture<>();
         logThread.post(EventThread.Kind.FAILURE, () -> written.complete(null));
@@ -131,7 +131,7 @@ final class NodeEvents
     }
 
     /** Something that the program or its operator should correct. It does not count as an error. */
-    void warn(final RuntimeException warning)
+    public void warn(final RuntimeException warning)
     {
         if (NodeAccess.get().hasOwnErrorHandler(context))
         {
@@ -145,13 +145,13 @@ final class NodeEvents
     }
 
     /** As {@link #warn(RuntimeException)}, but only for the log. */
-    void warn(final String text)
+    public void warn(final String text)
     {
         history.add(EventLine.Level.WARN, text);
         log(Level.WARNING, text, null);
     }
 
-    void info(final String text)
+    public void info(final String text)
     {
         history.add(EventLine.Level.INFO, text);
         log(Level.INFO, text.startsWith(name + " ") ? text : name + ": " + text, null);
@@ -197,7 +197,7 @@ final class NodeEvents
         }
     }
 
-    void onRole(final MemberState state, final long term, final int leaderId)
+    public void onRole(final MemberState state, final long term, final int leaderId)
     {
         // Not with equals(), whose first call would hold up the duty cycle while the JVM links it.
         if (null == role || role.role() != state || role.term() != term || role.leaderId() != leaderId)
@@ -223,7 +223,7 @@ final class NodeEvents
     }
 
     /** Many configurations change only limits, and those are no event for a listener. */
-    void onConfiguration(final Configuration configuration)
+    public void onConfiguration(final Configuration configuration)
     {
         if (recipients.isEmpty())
         {
@@ -248,7 +248,7 @@ final class NodeEvents
     }
 
     /** Called in every cycle. Allocates nothing unless the index has risen. */
-    void onSnapshotIndex(final long index)
+    public void onSnapshotIndex(final long index)
     {
         if (index > snapshotIndex)
         {
@@ -258,19 +258,19 @@ final class NodeEvents
         }
     }
 
-    void onStopped(final long term)
+    public void onStopped(final long term)
     {
         onRole(MemberState.STOPPED, term, RaftListener.NO_LEADER);
     }
 
     /** @param failure was reported as an error already. */
-    void onFailure(final Throwable failure)
+    public void onFailure(final Throwable failure)
     {
         tell(EventThread.Kind.FAILURE, failure, listener -> listener.onFailure(failure));
     }
 
     /** Reports a listener that blocks, even if no further event comes. */
-    void watchListeners()
+    public void watchListeners()
     {
         for (int i = 0; i < recipients.size(); i++)
         {
@@ -279,7 +279,7 @@ final class NodeEvents
     }
 
     /** Waits until the logger and the listeners have handled the events up to now, or this is closed. */
-    void awaitAll(final long timeoutNs)
+    public void awaitAll(final long timeoutNs)
     {
         final CountDownLatch handled = new CountDownLatch(recipients.size() + 1);
         recipients.forEach(recipient -> recipient.thread.post(EventThread.Kind.LINE, handled::countDown));
@@ -287,13 +287,13 @@ final class NodeEvents
         Waiting.until(() -> isClosed || 0 == handled.getCount(), System.nanoTime() + timeoutNs);
     }
 
-    boolean isListenerThread()
+    public boolean isListenerThread()
     {
         return recipients.stream().anyMatch(recipient -> recipient.thread.isCurrent());
     }
 
     /** Delivers the last events. A listener that closes the node does not wait for listeners. */
-    void close(final boolean isForListener)
+    public void close(final boolean isForListener)
     {
         recipients.forEach(recipient -> recipient.thread.end());
         if (!isForListener)

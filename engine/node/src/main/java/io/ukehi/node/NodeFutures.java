@@ -28,7 +28,7 @@ final class NodeFutures
      * @param runner supplies the thread that runs the duty cycle, or null if there is none.
      * @param errors gets each refusal too, because an exception of a future's callback ends in another future.
      */
-    NodeFutures(final Supplier<Thread> runner, final ErrorHandler errors)
+    public NodeFutures(final Supplier<Thread> runner, final ErrorHandler errors)
     {
         this.runner = runner;
         this.errors = errors;

@@ -72,14 +72,14 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
     private final PartSettings settings;
     private final ThreadLayout layout;
     private final NanoClock clock = SystemNanoClock.INSTANCE;
-    final CounterValues counters = new CounterValues();
+    public final CounterValues counters = new CounterValues();
     private final Sleeper sleeper = new Sleeper();
     private final NodeEvents events;
     private final ErrorLog errors;
     private final DropCounters drops = new DropCounters();
-    final EmbeddedCommands commands;
-    final EmbeddedRequests requests;
-    final NodeClients clients;
+    public final EmbeddedCommands commands;
+    public final EmbeddedRequests requests;
+    public final NodeClients clients;
     private final KeepAlive keepAlive;
     /** Whether the node keeps the process alive from its launch on, as a media driver with threads would. */
     private final boolean isHolding;
@@ -89,7 +89,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
     /** Null unless the settings name an archive. */
     private final NodeArchive archive;
     /** Volatile, for threads of the HTTP endpoint, which answer before all parts are open. */
-    volatile NodeAgent agent;
+    public volatile NodeAgent agent;
     /** It holds the claim on the state machine, which must end even if no agent is made. */
     private volatile NodeReplica member;
     private HttpEndpoint http;
@@ -99,7 +99,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
     private HelperThreads helpers;
     private AgentRunner agentRunner;
     /** Null if the duty cycle has its own thread. */
-    volatile InvokedCycle invokedCycle;
+    public volatile InvokedCycle invokedCycle;
     private volatile NodeThread agentThread;
     private final WarmUp warmUp;
     private final Shutdown shutdown;
@@ -116,13 +116,13 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
      * @param context the settings, which must be concluded.
      * @param shared  the media driver of all groups in this process; null if the node has its own or an external one.
      */
-    NodeParts(final NodeContext context, final SharedDriver shared)
+    public NodeParts(final NodeContext context, final SharedDriver shared)
     {
         this(context, shared, new NodeEvents(context, SystemNanoClock.INSTANCE));
     }
 
     /** @param events those of this node, for a caller that has something to report before the parts exist. */
-    NodeParts(final NodeContext context, final SharedDriver shared, final NodeEvents events)
+    public NodeParts(final NodeContext context, final SharedDriver shared, final NodeEvents events)
     {
         this.context = context;
         this.settings = PartSettings.of(context);
@@ -175,7 +175,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
      *
      * @return this.
      */
-    NodeParts launch()
+    public NodeParts launch()
     {
         // Aeron would close because of this flag. It is set again for the caller afterwards.
         final boolean isInterrupted = Thread.interrupted();
@@ -321,7 +321,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
         }
     }
 
-    IdleStrategy dutyCycleIdle()
+    public IdleStrategy dutyCycleIdle()
     {
         final IdleStrategy named = context.idleStrategyName().newStrategy();
         if (!layout.isWaiting())
@@ -373,13 +373,13 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
     }
 
     /** Wakes the duty cycle. Any thread, after it has handed over work. */
-    void wake()
+    public void wake()
     {
         sleeper.wake();
     }
 
     /** The node as its operators see it. Any thread, also before the launch. */
-    ServedNode served()
+    public ServedNode served()
     {
         return new ServedNode(context, counters, events, storage, archive, aeron, commands, requests, sleeper,
             this::dropCounts, () -> agent, () -> hangs);
@@ -410,7 +410,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
     }
 
     /** @param isForListener whether a listener waits for this call, so that the call must not wait for listeners. */
-    void close(final boolean isForListener)
+    public void close(final boolean isForListener)
     {
         shutdown.close();
         events.close(isForListener);
@@ -548,13 +548,13 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
     }
 
     /** The thread that runs the duty cycle; null if there is none. */
-    Thread runner()
+    public Thread runner()
     {
         return null == invokedCycle ? agentThread : invokedCycle.runner();
     }
 
     /** Any thread: the program submits a command. */
-    void onSubmit()
+    public void onSubmit()
     {
         if (Thread.currentThread() == runner())
         {

@@ -26,16 +26,16 @@ final class NodeReplica
     /** A change of the members waits for an earlier one for this multiple of the longest election timeout. */
     private static final int CHANGE_TIMEOUT_FACTOR = 4;
 
-    final Replica replica;
-    final ReplicaEvents events;
+    public final Replica replica;
+    public final ReplicaEvents events;
     final NodeAdmin admin;
-    final MemberLinks links;
+    public final MemberLinks links;
     private final PeerAdapter adapter;
     private final StageProbe probe;
     private volatile Configuration configuration;
 
     /** Opens the links to peers and clients too, because the configuration in the log decides who the peers are. */
-    NodeReplica(
+    public NodeReplica(
         final NodeContext context,
         final NodeStorage storage,
         final NodeArchive archive,
@@ -127,7 +127,7 @@ final class NodeReplica
     }
 
     /** Any thread: the newest members in the log, committed or not. */
-    Configuration configuration()
+    public Configuration configuration()
     {
         return configuration;
     }

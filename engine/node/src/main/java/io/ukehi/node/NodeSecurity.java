@@ -27,7 +27,7 @@ final class NodeSecurity
      * @return null with security off.
      * @throws NetworkException if a port cannot be used.
      */
-    static DriverSecurity open(final NodeContext context, final ErrorLog errors)
+    public static DriverSecurity open(final NodeContext context, final ErrorLog errors)
     {
         final PartSettings parts = PartSettings.of(context);
         if (!parts.isSecured())
@@ -58,7 +58,7 @@ final class NodeSecurity
     }
 
     /** Whether only one socket can listen at two addresses. */
-    static boolean isShared(final InetSocketAddress one, final InetSocketAddress other)
+    public static boolean isShared(final InetSocketAddress one, final InetSocketAddress other)
     {
         return one.getPort() == other.getPort() && !one.isUnresolved() &&
             (one.equals(other) || isWildcard(one) || isWildcard(other));

@@ -56,11 +56,11 @@ final class NodeStorage
     private Storage storage;
     private Storage snapshotStorage;
     /** Null until the directory is open. */
-    MemberStart start;
+    public MemberStart start;
     /** Volatile, for threads of the HTTP endpoint, which answer before the log is open. */
-    volatile SegmentedLog log;
+    public volatile SegmentedLog log;
 
-    NodeStorage(final NodeContext context, final NanoClock clock, final ErrorLog errors)
+    public NodeStorage(final NodeContext context, final NanoClock clock, final ErrorLog errors)
     {
         this.context = context;
         this.parts = PartSettings.of(context);
@@ -70,7 +70,7 @@ final class NodeStorage
     }
 
     /** Takes the data directory for this process. */
-    void lock(final NodeEvents events)
+    public void lock(final NodeEvents events)
     {
         final Path path = Path.of(context.dataDirectoryName());
         NestedDirectory.check(path, context.groupId(), context, events);
@@ -86,7 +86,7 @@ final class NodeStorage
     }
 
     /** Opens log and snapshots. A long log takes minutes, so another thread verifies the snapshot meanwhile. */
-    void open()
+    public void open()
     {
         final AtomicBoolean isRefused = new AtomicBoolean();
         final CompletableFuture<Optional<SnapshotManifest>> intact = SnapshotStore.isIn(snapshotStorage) ?
@@ -119,7 +119,7 @@ final class NodeStorage
     }
 
     /** Renews the seal while the log grows, so that it also shows a copy from this run. The snapshots' thread. */
-    void keepSealed(final long commitIndex)
+    public void keepSealed(final long commitIndex)
     {
         if (commitIndex != sealedIndex && Math.abs(clock.nanoTime() - sealedNs) >= SEAL_INTERVAL_NS)
         {
@@ -130,7 +130,7 @@ final class NodeStorage
     }
 
     /** Waits for a part of the start, and throws what that has thrown. */
-    static <T> T join(final CompletableFuture<T> part)
+    public static <T> T join(final CompletableFuture<T> part)
     {
         try
         {
@@ -161,7 +161,7 @@ final class NodeStorage
     }
 
     /** Whether the open directory has neither an entry nor a snapshot. Call it before the duty cycle starts. */
-    boolean isEmpty()
+    public boolean isEmpty()
     {
         return 0 == log.lastIndex();
     }
@@ -174,7 +174,7 @@ final class NodeStorage
     }
 
     /** Addresses of members that replace those in the log: from an operator or from the settings. */
-    AddressOverrides overrides(final Raft raft)
+    public AddressOverrides overrides(final Raft raft)
     {
         final AddressOverrides stored = AddressOverrides.load(storage);
         return stored.isEmpty() ? MemberLinks.overrides(
@@ -185,7 +185,7 @@ final class NodeStorage
      * The cluster id in messages between members. It includes the incarnation, so messages of members of an earlier one
      * are dropped.
      */
-    long peerClusterId()
+    public long peerClusterId()
     {
         return context.clusterId() ^ start.incarnation();
     }
@@ -204,7 +204,7 @@ final class NodeStorage
     }
 
     /** The settings of Raft, with the values that this start has found on disk or chosen at random. */
-    RaftConfig raftConfig()
+    public RaftConfig raftConfig()
     {
         final RaftConfig config = parts.raftConfig();
         config.configuration = baseConfiguration();
@@ -215,19 +215,19 @@ final class NodeStorage
     }
 
     /** The log has an entry with the addresses that an operator has set. */
-    void forgetAddresses()
+    public void forgetAddresses()
     {
         AddressFile.delete(storage);
     }
 
     /** @param isHealthy whether the node has not failed, so that the log may be written to once more. */
-    void close(final boolean isHealthy)
+    public void close(final boolean isHealthy)
     {
         CloseHelper.closeAll(errors, isHealthy ? log : null, start, null == log ? null : seal::renew,
             snapshotStorage, storage);
     }
 
-    static BackupSource.Files snapshotFiles(final NodeContext context)
+    public static BackupSource.Files snapshotFiles(final NodeContext context)
     {
         final Path directory = Path.of(context.dataDirectoryName(), MemberDirectory.SNAPSHOT_DIRECTORY);
 

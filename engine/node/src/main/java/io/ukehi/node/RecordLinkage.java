@@ -18,7 +18,7 @@ final class RecordLinkage
     {
     }
 
-    static void link()
+    public static void link()
     {
         compare(() -> Configuration.of(new int[]{1}, new int[0], Map.of(1, "host")).withRulesVersion(1));
         compare(() -> new KeyTerms(1, 1));

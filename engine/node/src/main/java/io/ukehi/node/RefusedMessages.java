@@ -23,7 +23,7 @@ final class RefusedMessages
     private final ErrorLog errors;
     private final NanoClock clock;
 
-    RefusedMessages(final int memberId, final ErrorLog errors, final NanoClock clock)
+    public RefusedMessages(final int memberId, final ErrorLog errors, final NanoClock clock)
     {
         this.memberId = memberId;
         this.errors = errors;
@@ -31,7 +31,7 @@ final class RefusedMessages
     }
 
     /** As {@link RaftEvents#onRefused}. Duty-cycle thread. */
-    void onRefused(final int fromId, final String text)
+    public void onRefused(final int fromId, final String text)
     {
         Reason reason = reasons.get(text);
         if (null == reason)
@@ -54,7 +54,7 @@ final class RefusedMessages
     }
 
     /** Numbers of refused messages by reason. Any thread. */
-    Map<String, Long> counts()
+    public Map<String, Long> counts()
     {
         final Map<String, Long> counts = new TreeMap<>();
         reasons.forEach((text, reason) -> counts.put(text, reason.count.get()));

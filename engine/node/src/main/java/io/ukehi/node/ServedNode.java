@@ -143,7 +143,7 @@ record ServedNode(
      * @param security null if it is off. It may have the port already.
      * @return null if there is none.
      */
-    static HttpEndpoint open(
+    public static HttpEndpoint open(
         final NodeContext context, final ServedMember member, final DriverSecurity security, final ErrorLog errors)
     {
         if (!PartSettings.of(context).isHttpOn())
@@ -184,7 +184,7 @@ record ServedNode(
     }
 
     /** What the routes for liveness and readiness would answer. */
-    NodeHealth health()
+    public NodeHealth health()
     {
         final String stopped = livenessProblem();
         if (null != stopped)
@@ -204,7 +204,7 @@ record ServedNode(
     }
 
     /** What the route for metrics would answer about this group. */
-    List<Metric> metrics()
+    public List<Metric> metrics()
     {
         final Metrics metrics = new Metrics();
         measure(1 == context.groups() ? metrics : metrics.ofGroup(context.groupId()));

@@ -24,7 +24,8 @@ final class SideTask<T>
     {
     }
 
-    static <T> CompletableFuture<T> supply(final String threadName, final ErrorHandler errors, final Supplier<T> work)
+    public static <T> CompletableFuture<T> supply(
+        final String threadName, final ErrorHandler errors, final Supplier<T> work)
     {
         final SideTask<T> task = new SideTask<>();
         final ThreadGuard guard = new ThreadGuard(errors);
@@ -32,7 +33,7 @@ final class SideTask<T>
         return task.future;
     }
 
-    static CompletableFuture<Void> run(final String threadName, final ErrorHandler errors, final Runnable work)
+    public static CompletableFuture<Void> run(final String threadName, final ErrorHandler errors, final Runnable work)
     {
         return supply(threadName, errors, () ->
         {

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 record ThreadLayout(boolean isWaiting, boolean isPolling, String text)
 {
     /** The number of CPUs that this process may use all the time. */
-    static int wholeCpus()
+    public static int wholeCpus()
     {
         return wholeCpus(
             Runtime.getRuntime().availableProcessors(), Path.of("/sys/fs/cgroup"), Path.of("/proc/self/cgroup"));
@@ -86,7 +86,7 @@ record ThreadLayout(boolean isWaiting, boolean isPolling, String text)
     }
 
     /** @param cpus the number of CPUs that this process may use. */
-    static ThreadLayout choose(final NodeContext context, final int cpus)
+    public static ThreadLayout choose(final NodeContext context, final int cpus)
     {
         final String has = "member " + context.memberId() + " has " + cpus +
             (1 == cpus ? " CPU: " : " CPUs: ");

@@ -14,7 +14,7 @@ final class Waiting
     }
 
     /** Returns when the condition holds, or at a time of {@link System#nanoTime()}. Keeps the interrupt flag. */
-    static void until(final BooleanSupplier condition, final long deadlineNs)
+    public static void until(final BooleanSupplier condition, final long deadlineNs)
     {
         while (!condition.getAsBoolean() && deadlineNs - System.nanoTime() > 0)
         {
