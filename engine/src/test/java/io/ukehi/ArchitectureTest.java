@@ -69,7 +69,7 @@ class ArchitectureTest
         "internal.replica", "internal.http", "internal.cli", "internal.client", "internal.security", "internal.service",
         "internal.tcp", "internal.connection", "internal.events", "internal.thread", "internal.shm", "internal.mirror",
         "internal.inspect", "internal.checks", "internal.archive", "replay", "metrics", "typed", "internal.report",
-        "internal.bridge", "internal.relay", "internal.legacy", "internal.replay");
+        "internal.bridge", "internal.relay", "internal.legacy", "internal.replay", "internal.node");
 
     /** Without threads, locks and randomness of their own. */
     private static final List<String> RULES_AND_STATE = List.of(
@@ -83,7 +83,7 @@ class ArchitectureTest
         packageOf("node"), packageOf("client"), packageOf("tap"), packageOf("internal.cli"),
         packageOf("internal.client"), packageOf("internal.http"), packageOf("internal.aeron"),
         packageOf("internal.security"), packageOf("bridge"), packageOf("internal.tcp"), packageOf("internal.thread"),
-        packageOf("internal.relay")};
+        packageOf("internal.relay"), packageOf("internal.node")};
     private static final JavaClasses ENGINE = new ClassFileImporter()
         .withImportOption(new ImportOption.DoNotIncludeTests())
         // The fixtures of the modules' tests.
@@ -152,6 +152,8 @@ class ArchitectureTest
             "'agrona httpserver'",
         "metrics,               '', ''",
         "node,                  'fencing log metrics push raft statemachine client internal codecs', 'agrona aeron'",
+        "internal.node,         'fencing log metrics node push raft statemachine client internal codecs', " +
+            "'agrona aeron'",
         "internal.table,        'statemachine', 'agrona'",
         "table,                 'statemachine internal.table', 'agrona'",
         "kv,                    'statemachine client once push raft codecs.client internal.table " +
@@ -239,6 +241,44 @@ class ArchitectureTest
                 access -> others.test(access.getTargetOwner()) &&
                 !access.getTargetOwner().isEquivalentTo(Member.class) &&
                 !access.getTarget().resolveMember().orElseThrow().getModifiers().contains(JavaModifier.STATIC)))
+            .check(ENGINE);
+    }
+
+    /** A part may also use the package that contains all parts, and the types of the API. */
+    @ParameterizedTest(name = "{0} may use only [{1}]")
+    @CsvSource({
+        "monitoring, ''",
+        "resources,  monitoring",
+        "admin,      monitoring resources",
+        "embedding,  admin",
+        "cycle,      monitoring resources admin embedding",
+        "assembly,   monitoring resources admin embedding cycle", })
+    void shouldLetAPartOfTheNodeUseOnlyThoseBelow(final String part, final String below)
+    {
+        final String parts = BASE + ".internal.node.";
+        final String[] allowed =
+            Stream.of((part + " " + below).split(" ")).map(name -> parts + name).toArray(String[]::new);
+        noClasses().that().resideInAPackage(parts + part)
+            .should().dependOnClassesThat(resideInAPackage(parts + "*").and(not(resideInAnyPackage(allowed))))
+            .check(ENGINE);
+    }
+
+    /**
+     * Users know the names in {@code io.ukehi.node}, so that package lies both above and below the parts: it has the
+     * entry points, and the settings, results and errors.
+     */
+    @Test
+    void shouldEnterTheNodesPartsOnlyFromTheseClasses()
+    {
+        final DescribedPredicate<JavaClass> parts = resideInAPackage(packageOf("internal.node"));
+        noClasses().that(not(parts))
+            .and().haveNameNotMatching("io\\.ukehi\\.node\\.(UkehiNode|UkehiGroups|NodeContext|NodeCounters|" +
+                "SettingsCheck|PackageAccess|RefusedCommandException)")
+            .should().dependOnClassesThat(parts)
+            .check(ENGINE);
+        // The warm-up runs whole nodes.
+        noClasses().that(parts).and().haveNameNotMatching(".*\\.(PrivateCluster|NodeAccess)")
+            .should().dependOnClassesThat().haveNameMatching("io\\.ukehi\\.node\\.Ukehi(Node|Groups)")
             .check(ENGINE);
     }
 
@@ -330,10 +370,13 @@ class ArchitectureTest
             "LogCopy", "LogScrub", "LogSegment", "SealedReader", "WalReader")), users);
     }
 
+    /** {@link #shouldEnterTheNodesPartsOnlyFromTheseClasses} limits the one exception. */
     @Test
     void shouldHaveNoCyclesBetweenPackages()
     {
-        slices().matching(BASE + ".(**)").should().beFreeOfCycles().check(ENGINE);
+        slices().matching(BASE + ".(**)").should().beFreeOfCycles()
+            .ignoreDependency(resideInAPackage(packageOf("internal.node")), resideInAPackage(packageOf("node")))
+            .check(ENGINE);
     }
 
     /**
@@ -388,20 +431,21 @@ class ArchitectureTest
                         !resideInAPackage(consensus).test(user)))
                 .check(ENGINE);
         }
-        assertNoCycleLargerThan(1, "internal.consensus");
+        assertNoCycleLargerThan(1, resideInAPackage(consensus));
     }
 
-    /** An embedder reads this package first, and can understand a cycle only as a whole. */
+    /** A reader can understand a cycle only as a whole. The two classes left out only pass calls on. */
     @Test
     void shouldHaveNoCycleOfMoreThanFiveClassesInTheNode()
     {
-        assertNoCycleLargerThan(5, "node");
+        assertNoCycleLargerThan(5, resideInAnyPackage(packageOf("node"), packageOf("internal.node"))
+            .and(describe("are no access", type -> !fileOf(type).matches("NodeAccess|PackageAccess"))));
     }
 
-    private static void assertNoCycleLargerThan(final int classCount, final String part)
+    private static void assertNoCycleLargerThan(final int classCount, final DescribedPredicate<JavaClass> part)
     {
-        assertEquals(List.of(), new ClassCycles(ENGINE, BASE + "." + part).largerThan(classCount),
-            "these classes of " + part + " all depend on each other");
+        assertEquals(List.of(), new ClassCycles(ENGINE.that(part)).largerThan(classCount),
+            "these classes all depend on each other");
     }
 
     @Test
@@ -462,7 +506,8 @@ class ArchitectureTest
         noClasses().that().resideOutsideOfPackages(
             packageOf("node"), packageOf("client"), packageOf("internal.cli"), packageOf("internal.client"),
             packageOf("internal.security"), packageOf("internal.aeron"), packageOf("internal.http"),
-            packageOf("bridge"), packageOf("internal.tcp"), packageOf("testkit"), packageOf("internal.relay"))
+            packageOf("bridge"), packageOf("internal.tcp"), packageOf("testkit"), packageOf("internal.relay"),
+            packageOf("internal.node"))
             .and().doNotBelongToAnyOf(EventLine.class, EventHistory.class)
             // A person's "14:01" depends on the present day.
             .and().doNotHaveFullyQualifiedName("io.ukehi.replay.Replay")
@@ -488,7 +533,7 @@ class ArchitectureTest
             packageOf("node"), packageOf("internal.cli"), packageOf("internal.security"), packageOf("internal.aeron"),
             packageOf("internal.http"), packageOf("internal.storage"), packageOf("internal.backup"),
             packageOf("internal.shm"), packageOf("internal.os"), packageOf("internal.inspect"), packageOf("bridge"),
-            packageOf("internal.bridge"))
+            packageOf("internal.bridge"), packageOf("internal.node"))
             .and().haveNameNotMatching(".*\\.fencing\\.(FileFencingGuard|GuardFile).*")
             .and().doNotHaveFullyQualifiedName(SettingsFile.class.getName())
             .and().haveNameNotMatching(
@@ -547,7 +592,7 @@ class ArchitectureTest
     @Test
     void shouldWriteFilesOnlyInTheLog()
     {
-        noClasses().that().resideInAPackage(packageOf("node"))
+        noClasses().that().resideInAnyPackage(packageOf("node"), packageOf("internal.node"))
             .should().dependOnClassesThat(belongToAnyOf(
                 java.io.FileOutputStream.class, java.io.FileWriter.class, java.io.RandomAccessFile.class,
                 java.nio.channels.FileChannel.class))
@@ -593,7 +638,7 @@ class ArchitectureTest
         noClasses().that().resideOutsideOfPackages(
             packageOf("internal.settings"), packageOf("internal.assertion"), packageOf("internal.timing"),
             packageOf("internal.shm"), packageOf("node"), packageOf("client"), packageOf("internal.cli"),
-            packageOf("internal.client"), packageOf("internal.aeron"))
+            packageOf("internal.client"), packageOf("internal.aeron"), packageOf("internal.node"))
             .and().haveNameNotMatching(".*\\.os\\.(Platform|Jvm)")
             // It lists the locked files there, for all class loaders.
             .and().doNotHaveFullyQualifiedName("io.ukehi.internal.os.LockedFile")

@@ -9,20 +9,20 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Finds the groups of a package's classes in which each depends on all others, directly or not: the strongly connected
- * components. A nested class counts as the class around it. Constants do not count, because the compiler copies them.
+ * Finds the groups of classes in which each depends on all others, directly or not: the strongly connected components.
+ * A nested class counts as the class around it. Constants do not count, because the compiler copies them.
  */
 final class ClassCycles
 {
     private final Map<String, Set<String>> uses = new TreeMap<>();
 
-    ClassCycles(final JavaClasses classes, final String packageName)
+    ClassCycles(final JavaClasses classes)
     {
-        for (final JavaClass type : classes.getPackage(packageName).getClasses())
+        for (final JavaClass type : classes)
         {
             final Set<String> used = uses.computeIfAbsent(fileOf(type), file -> new TreeSet<>());
             type.getDirectDependenciesFromSelf().stream().map(use -> use.getTargetClass())
-                .filter(target -> packageName.equals(target.getPackageName())).map(ClassCycles::fileOf)
+                .filter(target -> classes.contain(target.getBaseComponentType().getName())).map(ClassCycles::fileOf)
                 .forEach(used::add);
         }
     }

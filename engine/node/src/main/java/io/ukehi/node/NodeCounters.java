@@ -1,6 +1,7 @@
 package io.ukehi.node;
 
 import io.ukehi.codecs.client.NodeRole;
+import io.ukehi.internal.node.monitoring.CounterValues;
 import io.ukehi.internal.shm.DriverCounters;
 
 /**

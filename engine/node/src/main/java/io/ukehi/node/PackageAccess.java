@@ -2,6 +2,9 @@ package io.ukehi.node;
 
 import io.ukehi.internal.aeron.NetworkException;
 import io.ukehi.internal.log.RecoveryReport;
+import io.ukehi.internal.node.NodeAccess;
+import io.ukehi.internal.node.PartSettings;
+import io.ukehi.internal.node.assembly.NodeParts;
 import io.ukehi.internal.settings.NodeAddress;
 import io.ukehi.internal.settings.SettingList;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.ukehi.node;
 
+import io.ukehi.internal.node.CommandRing;
+
 /** The node did not accept a submitted command. It was certainly not applied. */
 public final class RefusedCommandException extends RuntimeException
 {

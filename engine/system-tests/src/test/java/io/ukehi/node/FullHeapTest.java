@@ -14,6 +14,7 @@ import io.ukehi.client.AsyncClient;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.OutcomeUnknownException;
 import io.ukehi.client.UkehiClient;
+import io.ukehi.internal.node.SideTask;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.internal.os.Jvm;
 import io.ukehi.raft.MemberState;

@@ -1,6 +1,7 @@
 package io.ukehi.node;
 
 import io.ukehi.Await;
+import io.ukehi.internal.node.monitoring.EventThread;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.raft.MemberState;
 import java.nio.file.Files;

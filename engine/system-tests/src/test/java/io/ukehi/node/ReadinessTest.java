@@ -1,6 +1,7 @@
 package io.ukehi.node;
 
 import io.ukehi.Await;
+import io.ukehi.internal.node.assembly.NodeParts;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.Await;
 import io.ukehi.codecs.client.NodeRole;
+import io.ukehi.internal.node.assembly.NodeParts;
+import io.ukehi.internal.node.monitoring.LimitedReports;
 import io.ukehi.internal.os.FreePorts;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.internal.node.assembly.NodeParts;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.kv.KvCodec;
 import io.ukehi.kv.KvReplyDecoder;
