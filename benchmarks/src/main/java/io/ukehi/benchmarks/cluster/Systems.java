@@ -26,8 +26,7 @@ final class Systems implements Iterable<String>
         BY_NAME.put("ukehi-driver-thread", name -> new UkehiSystem(name, Threading.DRIVER_THREAD));
         BY_NAME.put("ukehi-two-threads", name -> new UkehiSystem(name, Threading.MEMBERS_THREAD));
         BY_NAME.put("ukehi-one-thread", name -> new UkehiSystem(name, Threading.ONE_THREAD));
-        BY_NAME.put(UkehiSystem.MAPPED, name -> new UkehiSystem(name, Threading.ONE_THREAD));
-        BY_NAME.put(UkehiSystem.SYSTEM_CALL, name -> new UkehiSystem(name, Threading.ONE_THREAD));
+        BY_NAME.put(UkehiSystem.MAPPED, name -> new UkehiSystem(name, Threading.NODE_THREAD));
         BY_NAME.put(UkehiSystem.ARCHIVED, name -> new UkehiSystem(name, Threading.NODE_THREAD));
         BY_NAME.put(BridgedSystem.DIRECT, BridgedSystem::new);
         BY_NAME.put(BridgedSystem.GATEWAY, BridgedSystem::new);

@@ -42,9 +42,8 @@ record UkehiSystem(String title, Threading threading, boolean isPushing) impleme
     /** The title of the system whose client reaches the leader by IPC, from a process of its own. */
     static final String IPC = "ukehi-ipc";
 
-    /** The titles of the systems whose members have a fixed {@link WriteMode}. */
+    /** The title of the system whose members map their logs. */
     static final String MAPPED = "ukehi-mapped";
-    static final String SYSTEM_CALL = "ukehi-system-call";
 
     /** The title of the system whose members share an archive in memory. */
     static final String ARCHIVED = "ukehi-archived";
@@ -97,9 +96,9 @@ record UkehiSystem(String title, Threading threading, boolean isPushing) impleme
                 id + "=localhost:" + settings.port(id, PEER_PORT) + ":" + settings.port(id, CLIENT_PORT)))
             .dataDirectoryName(settings.directoryOf(title, memberId).toString())
             .durability(settings.durability());
-        if (MAPPED.equals(title) || SYSTEM_CALL.equals(title))
+        if (MAPPED.equals(title))
         {
-            context.writeMode(MAPPED.equals(title) ? WriteMode.MAPPED : WriteMode.SYSTEM_CALL);
+            context.writeMode(WriteMode.MAPPED);
         }
         if (ARCHIVED.equals(title))
         {
