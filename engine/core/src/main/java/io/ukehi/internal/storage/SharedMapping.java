@@ -4,6 +4,7 @@ import io.ukehi.internal.bounded.Memory;
 import io.ukehi.internal.os.Platform;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.foreign.MemorySegment;
 import java.lang.invoke.VarHandle;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
@@ -35,6 +36,9 @@ final class SharedMapping implements AutoCloseable
     private final int minLength;
     private final MappedByteBuffer mapped;
     private final UnsafeBuffer pages;
+    /** Null if the pages stay in the page table during an fsync. */
+    private MemorySegment unloadable;
+    private boolean hasStored;
     private boolean isBypassed;
 
     /** Maps the beginning of a file. A shorter file grows to this length, but takes no room for it. */
@@ -43,6 +47,7 @@ final class SharedMapping implements AutoCloseable
         minLength = mapping.isUnsynced() ? 0 : StagedFile.SYNCED_UNIT_LENGTH;
         mapped = channel.map(MapMode.READ_WRITE, 0, length);
         pages = new UnsafeBuffer(mapped);
+        unloadable = Platform.IS_LINUX && !mapping.isUnsynced() ? MemorySegment.ofBuffer(mapped) : null;
     }
 
     /**
@@ -59,6 +64,7 @@ final class SharedMapping implements AutoCloseable
             isBypassed = false;
             return false;
         }
+        hasStored = true;
         return tryCopy(source, offset, length);
     }
 
@@ -118,6 +124,11 @@ final class SharedMapping implements AutoCloseable
      */
     void beforeFsync() throws IOException
     {
+        if (hasStored && null != unloadable)
+        {
+            hasStored = false;
+            unload();
+        }
         try
         {
             if (!Platform.IS_LINUX)
@@ -131,9 +142,27 @@ final class SharedMapping implements AutoCloseable
         }
     }
 
+    /**
+     * Takes the pages out of the page table, which interrupts the process's other CPUs once. An fsync would do that for
+     * each page that it protects. The pages stay dirty in the page cache.
+     */
+    private void unload()
+    {
+        try
+        {
+            unloadable.unload();
+        }
+        catch (final UncheckedIOException ignore)
+        {
+            // A process that has locked its memory cannot do that, and only its fsyncs are slower.
+            unloadable = null;
+        }
+    }
+
     @Override
     public void close()
     {
+        unloadable = null;
         pages.wrap(0, 0);
         BufferUtil.free(mapped);
     }
