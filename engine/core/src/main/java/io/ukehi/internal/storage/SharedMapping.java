@@ -152,9 +152,9 @@ final class SharedMapping implements AutoCloseable
         {
             unloadable.unload();
         }
-        catch (final UncheckedIOException ignore)
+        catch (final Exception ignore)
         {
-            // A process that has locked its memory cannot do that, and only its fsyncs are slower.
+            // The JDK throws an undeclared IOException if the process has locked its memory. Its fsyncs are slower.
             unloadable = null;
         }
     }

@@ -1,14 +1,19 @@
 package io.ukehi.internal.storage;
 
 import static io.ukehi.internal.storage.StorageFile.PAGE_LENGTH;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ukehi.log.StorageException;
 import java.io.IOException;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -84,6 +89,30 @@ class SharedMappingTest
         final byte[] expected = new byte[HALF + 100];
         Arrays.fill(expected, HALF - UNIT, HALF + 100, (byte)7);
         assertArrayEquals(expected, Files.readAllBytes(directory.resolve("a")));
+    }
+
+    /** Linux refuses to take locked pages out of the page table. */
+    @Test
+    @SuppressWarnings("restricted")
+    void shouldFsyncInAProcessThatLocksItsMemory() throws Throwable
+    {
+        try (FileStorage storage = FileStorage.open(directory);
+            StorageFile file = file(storage, Storage.Mapping.SHARED, false))
+        {
+            final String path = directory.resolve("a").toRealPath().toString();
+            final long address = Files.readAllLines(Path.of("/proc/self/maps")).stream()
+                .filter(line -> line.endsWith(path) && line.contains(" rw-s "))
+                .mapToLong(line -> Long.parseUnsignedLong(line.split("-")[0], 16)).findFirst().orElseThrow();
+            final Linker linker = Linker.nativeLinker();
+            final int result = (int)linker.downcallHandle(
+                linker.defaultLookup().findOrThrow("mlock"), FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG))
+                .invokeExact(address, 1L);
+            assumeTrue(0 == result, "this process may lock no memory");
+            file.buffer().setMemory(HALF, UNIT, (byte)7);
+            file.write(HALF, UNIT);
+            file.fsync();
+        }
+        assertEquals(7, Files.readAllBytes(directory.resolve("a"))[HALF + UNIT - 1]);
     }
 
     /** A closed channel stands for a file system that has shut down: it fails system calls, but no store. */
