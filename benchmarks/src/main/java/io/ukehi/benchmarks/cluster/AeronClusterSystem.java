@@ -309,7 +309,7 @@ final class AeronClusterSystem implements EchoSystem
             .isIngressExclusive(!Boolean.getBoolean(AeronTuning.SHARED_INGRESS))
             .egressChannel(egress)
             .egressStreamId(FIRST_STREAM + (Boolean.getBoolean(AeronTuning.SHARED_EGRESS) ? 0 : number))),
-            connection, idle);
+            connection);
     }
 
     private String ingressEndpoints(final ClusterSettings settings)

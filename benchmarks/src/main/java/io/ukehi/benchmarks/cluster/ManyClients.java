@@ -2,6 +2,7 @@ package io.ukehi.benchmarks.cluster;
 
 import io.ukehi.internal.cli.load.EchoClient;
 import io.ukehi.internal.cli.load.EchoListener;
+import io.ukehi.internal.thread.ResetByWork;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,9 +14,10 @@ import org.agrona.concurrent.IdleStrategy;
 
 /**
  * Lets one thread play many clients, each with at most one command in flight. A client without a command is polled only
- * now and then, as in a program whose callers come and go.
+ * now and then, as in a program whose callers come and go. The thread idles as the client does that has waited longest,
+ * because the next reply is for that one.
  */
-final class ManyClients implements EchoClient
+final class ManyClients implements EchoClient, ResetByWork
 {
     private static final long IDLE_POLL_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -23,6 +25,7 @@ final class ManyClients implements EchoClient
     {
         private final EchoClient client;
         private boolean isWaiting;
+        private long offerNumber;
 
         Caller(final EchoClient client)
         {
@@ -66,19 +69,16 @@ final class ManyClients implements EchoClient
     /** The latest one comes first, so that the others stay idle if fewer commands are in flight. */
     private final ArrayDeque<Caller> free = new ArrayDeque<>();
     private final Drivers.Connection connection;
-    private final IdleStrategy idle;
+    /** As of the last poll; any caller if none waited. */
+    private Caller longestWaiting;
+    private long offerCount;
     private EchoListener listener;
     private long allPolledNs;
 
     /** @param connection that all clients use, and that this runs and closes; null if they need none. */
-    ManyClients(
-        final int count,
-        final IntFunction<EchoClient> connector,
-        final Drivers.Connection connection,
-        final IdleStrategy idle)
+    ManyClients(final int count, final IntFunction<EchoClient> connector, final Drivers.Connection connection)
     {
         this.connection = connection;
-        this.idle = idle;
         try
         {
             for (int i = 0; i < count; i++)
@@ -104,6 +104,7 @@ final class ManyClients implements EchoClient
             return false;
         }
         caller.isWaiting = caller.client.offer(buffer, offset, length);
+        caller.offerNumber = ++offerCount;
         if (!caller.isWaiting)
         {
             free.addLast(caller);
@@ -119,10 +120,15 @@ final class ManyClients implements EchoClient
         final boolean isForAll = Math.abs(nowNs - allPolledNs) >= IDLE_POLL_NS;
         allPolledNs = isForAll ? nowNs : allPolledNs;
         int workCount = null == connection ? 0 : connection.invoke();
+        longestWaiting = callers.getFirst();
         for (int i = 0; i < callers.size(); i++)
         {
             final Caller caller = callers.get(i);
             workCount += caller.isWaiting || isForAll ? caller.client.poll(caller) : 0;
+            if (caller.isWaiting && (!longestWaiting.isWaiting || caller.offerNumber < longestWaiting.offerNumber))
+            {
+                longestWaiting = caller;
+            }
         }
         return workCount;
     }
@@ -130,7 +136,19 @@ final class ManyClients implements EchoClient
     @Override
     public IdleStrategy idleStrategy()
     {
-        return idle;
+        return this;
+    }
+
+    @Override
+    public void idle()
+    {
+        longestWaiting.client.idleStrategy().idle();
+    }
+
+    @Override
+    public void reset()
+    {
+        longestWaiting.client.idleStrategy().reset();
     }
 
     /** The lowest one, so -1 while any client has none. */

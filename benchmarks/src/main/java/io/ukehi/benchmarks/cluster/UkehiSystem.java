@@ -27,7 +27,6 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
-import org.agrona.concurrent.SleepingIdleStrategy;
 
 /**
  * Ukehi, as an application embeds it.
@@ -221,8 +220,8 @@ record UkehiSystem(String title, Threading threading, boolean isPushing) impleme
         return new ManyClients(count, number ->
         {
             final UkehiClient client = UkehiClient.connect(clientContext(settings).securityDirectoryName(certificate));
-            return new Client(null, client, new LoadClient(client, null), false);
-        }, null, new SleepingIdleStrategy());
+            return new Client(null, client, new LoadClient(client, null), true);
+        }, null);
     }
 
     /** @param connection to the driver of all, or null if the client has its own. */
