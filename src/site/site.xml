@@ -46,6 +46,7 @@
             <item name="Upgrade" href="upgrade.html"/>
             <item name="Recovery" href="recovery.html"/>
             <item name="Performance" href="performance.html"/>
+            <item name="Tuning" href="tuning.html"/>
         </menu>
         <menu name="Reference">
             <item name="Javadoc" href="apidocs/index.html"/>

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The steps of "Measure your own cluster" in performance.md, with the package on three hosts. Needs root.
+# The steps of "Measure your own cluster" in tuning.md, with the package on three hosts. Needs root.
 #   load-three-hosts.sh           Ukehi and Aeron Cluster with one command in flight
 #   load-three-hosts.sh failover  both at 1,000 a second, and the leader is killed after 5 s
 . "$(dirname "$0")/../lib/measure.bash"
