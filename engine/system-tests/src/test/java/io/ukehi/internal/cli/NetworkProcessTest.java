@@ -16,6 +16,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -70,10 +72,8 @@ class NetworkProcessTest
         try (network; TrialCluster cluster = new TrialCluster(
             size, directory, driverDirectory, Durability.ASYNC, network))
         {
-            for (int id = 1; id <= size; id++)
-            {
-                cluster.start(id);
-            }
+            // If all members rehearse on the same two cores, a garbage collection can outlast an election timeout.
+            cluster.setting("ukehi.warm.up", false).startAll();
             try (UkehiClient client = UkehiClient.open(new ClientContext()
                 .embeddedDriver(true)
                 .aeronDirectoryName(driverDirectory)
@@ -94,7 +94,8 @@ class NetworkProcessTest
                 }
                 System.out.printf("%-28s terms: %d while it settled, %d in %d s since; leader %d%n", what,
                     first.term() - before.term(), last.term() - first.term(), WATCH_SECONDS, last.nodeId());
-                assertTrue(last.term() - first.term() <= mostTerms, what + ": " + (last.term() - first.term()));
+                assertTrue(last.term() - first.term() <= mostTerms, () -> what + " had an election:\n" +
+                    IntStream.rangeClosed(1, size).mapToObj(cluster::output).collect(Collectors.joining()));
                 assertTrue(last.commitIndex() >= first.commitIndex());
             }
         }
