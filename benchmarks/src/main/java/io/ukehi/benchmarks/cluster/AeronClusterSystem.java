@@ -300,7 +300,7 @@ final class AeronClusterSystem implements EchoSystem
             new Drivers.Connection(settings, 0, Boolean.getBoolean(AeronTuning.CLIENT_INVOKER));
         final String udp = "aeron:udp?term-length=" + SHORT_TERM_LENGTH + "|mtu=" +
             Math.min(Configuration.mtuLength(), FrameDescriptor.computeMaxMessageLength(SHORT_TERM_LENGTH));
-        final IdleStrategy idle = Drivers.idle(AeronTuning.CLUSTER_IDLE, settings);
+        final IdleStrategy idle = Drivers.idle(AeronTuning.CLIENT_IDLE, settings);
         final String egress = udp + "|endpoint=" + host(0) + ":" + FreePorts.pick(1)[0];
         return new ManyClients(count, number -> new Client(connection, false, new AeronCluster.Context()
             .idleStrategy(idle)

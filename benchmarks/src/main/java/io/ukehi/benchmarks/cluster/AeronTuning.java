@@ -31,6 +31,8 @@ record AeronTuning(int cpus, int receiveLength, int sendLength)
     /** The benchmark's own properties: whether many clients share a stream, so that one of them can hold up all. */
     static final String SHARED_INGRESS = "aeron.bench.client.shared.ingress";
     static final String SHARED_EGRESS = "aeron.bench.client.shared.egress";
+    /** The benchmark's own property: how the thread of many clients idles. */
+    static final String CLIENT_IDLE = "aeron.bench.client.idle.strategy";
     static final int SOCKET_LENGTH = 4 * 1024 * 1024;
 
     /** The short terms of the control streams allow no more. */
@@ -126,6 +128,7 @@ record AeronTuning(int cpus, int receiveLength, int sendLength)
             .forEach(thread -> properties.put("aeron." + thread + ".idle.strategy", idle));
         properties.put(CLIENT_INVOKER, Boolean.toString(!isSpinning));
         properties.put(CLUSTER_IDLE, idle);
+        properties.put(CLIENT_IDLE, idle);
         properties.put(ARCHIVE_THREADING, "SHARED");
         properties.put(ARCHIVE_IDLE, isSpinning ? idle : "sleep-ns");
     }
