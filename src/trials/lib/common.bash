@@ -132,8 +132,10 @@ are_quiet() { [ "$(ukehi status | grep -cE 'takes plain datagrams: .*none for [1
 # Runs a Java program of the script's directory against the jars: java SECONDS FILE [ARGUMENT...]
 java()
 {
+    # In the background, a trial knows only the pid of this shell, so the program must end with it.
     # shellcheck disable=SC2086 # JAVA_FLAGS has several words.
-    timeout -s KILL "$1" "$jdk/bin/java" --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED -XX:TieredStopAtLevel=1 \
+    setpriv --pdeathsig TERM timeout -s KILL "$1" \
+        "$jdk/bin/java" --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED -XX:TieredStopAtLevel=1 \
         -XX:ErrorFile="$work/crash.txt" ${JAVA_FLAGS:-} -cp "$jar:$tree/engine/target/lib/*" "$script_dir/$2" "${@:3}"
 }
 

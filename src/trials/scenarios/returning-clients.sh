@@ -24,7 +24,9 @@ round()
     if [[ $said = '0 '* ]]; then good "after $2: $said"; else bad "after $2: $said"; fi
 }
 
-leader=$(status 1 | field leaderId)
+# The clients keep both CPUs busy, so a member may not answer in time.
+find_leader() { leader=$(status 1 | field leaderId) && [ -n "$leader" ]; }
+await 30 find_leader || { bad "member 1 names no leader"; exit; }
 stop "$leader" -KILL
 round 1 "a failover"
 start "$leader" "$(members 1 2 3)"
