@@ -1,4 +1,3 @@
-import io.aeron.Aeron;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.Outcome;
 import io.ukehi.client.UkehiClient;
@@ -17,13 +16,11 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class ReturningClients
 {
-    private static final int CLIENTS_OF_DRIVER = 25;
     private static final int ROUNDS = 2;
 
     private final List<UkehiClient> clients = new ArrayList<>();
     private final BitSet answered = new BitSet();
     private final UnsafeBuffer get = new UnsafeBuffer(new byte[KvCodec.keyCommandLength(1)]);
-    private Aeron aeron;
 
     public static void main(final String[] args)
     {
@@ -38,7 +35,7 @@ final class ReturningClients
         {
             if (clients.size() < count && clients.size() - answered.cardinality() < 16)
             {
-                clients.add(UkehiClient.open(context(endpoints)));
+                clients.add(UkehiClient.open(new ClientContext().endpoints(endpoints).maxOutstanding(16)));
             }
             poll();
         }
@@ -64,20 +61,6 @@ final class ReturningClients
             System.out.println("round " + round + ": " + lost + " sessions lost, and all " + count +
                 " clients had an answer after " + (System.nanoTime() - beganNs) / 1_000_000 + " ms");
         }
-    }
-
-    /** Each 25th client has a media driver, which the next ones use too. */
-    private ClientContext context(final String endpoints)
-    {
-        final String directory = "/dev/shm/clients" + clients.size() / CLIENTS_OF_DRIVER;
-        final ClientContext context = new ClientContext().endpoints(endpoints).maxOutstanding(16);
-        final int place = clients.size() % CLIENTS_OF_DRIVER;
-        if (1 == place)
-        {
-            aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(directory));
-        }
-        return 0 == place ?
-            context.embeddedDriver(true).useDriverInvoker(false).aeronDirectoryName(directory) : context.aeron(aeron);
     }
 
     private void poll()
