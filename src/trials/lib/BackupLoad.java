@@ -32,6 +32,7 @@ class BackupLoad
         {
             if ("write".equals(args[0]))
             {
+                System.out.println("connected");
                 write(client, Integer.parseInt(args[2]), Path.of(args[3]));
             }
             else

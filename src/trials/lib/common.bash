@@ -205,7 +205,8 @@ begin_load()
     # It spins, and must not take a CPU from the members.
     { renice 10 "$BASHPID"; java 300 ../lib/BackupLoad.java write "$UKEHI_CLIENT_ENDPOINTS" "$2" "$1"; } > "$1.log" 2>&1 &
     pids[$1]=$!
-    sleep 4
+    await 90 grep -qs ^connected "$1.log" || { bad "the $1 client does not connect: $(tail -n 5 "$1.log")"; exit; }
+    sleep 2
 }
 end_load()
 {
