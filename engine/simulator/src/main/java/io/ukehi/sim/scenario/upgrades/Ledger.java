@@ -31,7 +31,10 @@ final class Ledger extends TableMachine
     static final int PAY = 3;
     static final int SET_TIMERS = 4;
     static final int PLAIN = 5;
+    /** Above all kinds that the callers draw. */
+    static final int PUBLISH = 30;
 
+    private static final long TOPIC = 1;
     private static final long SLOW_NS = 150_000;
     private static final long CAPACITY = 64 * 1024;
 
@@ -148,6 +151,10 @@ final class Ledger extends TableMachine
         for (int id = 0; SET_TIMERS == kind && id < RISKY_KINDS; id++)
         {
             services().schedule(id, header.clusterTimeNs());
+        }
+        if (PUBLISH == kind)
+        {
+            services().publish(TOPIC, buffer, offset, length);
         }
         reply.put(new byte[release.words()]);
         book(header, kind);

@@ -21,7 +21,9 @@ record Release(Lineage past, int fee, int words, int bugs, Mishap mishap, Digest
     /** What the engine gets to see of the state. */
     enum Digest
     {
-        TABLES, PLAIN, SLOW, NONE
+        TABLES, PLAIN, SLOW, NONE,
+        /** The member has its checks switched off, so its reports are blank. */
+        UNCHECKED
     }
 
     int feeAt(final long index)

@@ -85,9 +85,12 @@ final class UpgradeMember extends SteppedMember
     @Override
     protected ReplicaLimits limits()
     {
+        // A member without checks would take a snapshot for an accepted range, which other builds may refuse.
+        final boolean isChecking = Release.Digest.UNCHECKED != release.digest();
         return new ReplicaLimits(64).withApplyLimit(random.between(4, 64)).withPendingLimit(64).withSessions(SESSIONS)
-            .withReadQueueLength(1024).withPendingLength(64 * 1024).with(
-            new CheckPolicy(world.checkIntervalNs, accepted, SkippedCall.parse(skipped), () -> rules.ledger.workNs));
+            .withReadQueueLength(1024).withPendingLength(64 * 1024).with(new CheckPolicy(
+                isChecking ? world.checkIntervalNs : 0, isChecking ? accepted : EntryRange.NONE,
+                SkippedCall.parse(skipped), () -> rules.ledger.workNs));
     }
 
     @Override

@@ -51,7 +51,7 @@ final class UpgradeOperator
         {
             releases.add(first.withFee(Lineage.EMPTY, hasOtherFees ? i : 1).withWords(hasOtherWords ? i : 1)
                 .withBugs(!hasOtherBugs ? bugs : random.nextBoolean() ? 0 : random.nextInt(ALL_BUGS + 1))
-                .withDigest(hasOtherDigests ? digests[digests.length + 1 - i] : first.digest()));
+                .withDigest(hasOtherDigests ? digests[random.between(2, 4)] : first.digest()));
         }
         target = releases.getLast();
         for (final UpgradeMember member : world.members)

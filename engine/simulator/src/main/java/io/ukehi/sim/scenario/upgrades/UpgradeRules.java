@@ -242,7 +242,8 @@ final class UpgradeRules implements Ledger.Observer
         check(null == departure() && !hasMissedFailure(), "no member that differs from its log " + how,
             ledger.appliedIndex);
         check(isDecided(), "no member with an undecided failure " + how, ledger.appliedIndex);
-        final Finding newest = newestResult();
+        // A member without checks compares no result, so it waits for none.
+        final Finding newest = Release.Digest.UNCHECKED == ledger.release.digest() ? null : newestResult();
         check(null == newest || ledger.appliedIndex >= Math.min(newest.index(), member.firstLeaderCommitIndex),
             "no member that has yet to pass the results of its absence " + how, ledger.appliedIndex);
     }

@@ -14,7 +14,7 @@ import java.util.function.BooleanSupplier;
  * who follows the messages must get all members to run with the recorded state.
  * <p>
  * The builds differ in their state, their replies, the commands and timers at which they throw, or their digest, which
- * may be slow or missing. The rules are:
+ * may be slow or missing. A member may also have its checks switched off. The rules are:
  * <ul>
  *   <li>The log records only the states and failures of a majority. Each result continues the one before, and contains
  *   no failed call.</li>
@@ -80,6 +80,11 @@ public final class Upgrades extends SteppedCluster<UpgradeMember>
     {
         await(() -> members.stream().allMatch(member -> member.isReady() && member.replica.checks().areAgreed() &&
             member.replica.sessions().count() > 0), "the cluster begins");
+        if (!operator.hasEqualDigests())
+        {
+            // From now on the messages have a digest, which a blank report lacks.
+            callers.send(Ledger.PUBLISH);
+        }
         isCalm = false;
         for (int i = 0; i < FAULTY_STEPS && !hasUncheckedSnapshot; i++)
         {
