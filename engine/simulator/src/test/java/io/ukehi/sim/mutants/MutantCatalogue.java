@@ -456,8 +456,8 @@ final class MutantCatalogue
             "return 0 == peer.runId || (peer.isOtherSettled && !state.isPresent(peer));", "return true;");
         add(40, "a new cluster does not wait for silent members", "internal/consensus/Bootstrap",
             " && 0 == nowSilent.length;", "; startNs = state.nowNs() - state.config.bootstrapTimeoutNs;");
-        add(40, "a new member forgets that there is a cluster", "internal/consensus/Bootstrap",
-            "if (0 != state.memory.foundIdentity() || 0 != state.identity())", "if (false)");
+        MUTANTS.add(new Mutant("a new member forgets that there is a cluster", 40, "internal/consensus/Bootstrap",
+            "if (0 != state.memory.foundIdentity() || 0 != state.identity())", "if (false)").huntedBy("mix-ups"));
         add(40, "a new version begins before all members know it", "internal/consensus/ClusterLimits",
             "Math.min(least, peer.rulesVersion) : 0;", "Math.min(least, peer.rulesVersion) : least;");
         add(40, "the state machine version of a snapshot is passed over", "internal/replica/StateLoad",

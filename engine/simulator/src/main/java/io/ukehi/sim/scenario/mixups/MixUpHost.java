@@ -211,6 +211,7 @@ final class MixUpHost
                 replica.raft().introduce(-memberId);
             }
         }
+        final boolean hasHeardOfCluster = 0 != directory.cluster().foundIdentity();
         replica.doWork();
         wal.flusher().doWork();
         if (isLogEmpty && wal.lastIndex() > 0)
@@ -218,6 +219,7 @@ final class MixUpHost
             isLogEmpty = false;
             if (isLeader())
             {
+                Rule.check(!hasHeardOfCluster, "a member that has heard of a cluster begins no other", address, 0);
                 world.onBegun(this);
             }
         }

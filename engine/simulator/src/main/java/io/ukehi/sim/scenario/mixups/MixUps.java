@@ -30,6 +30,7 @@ import java.util.Set;
  *   <li>an older copy is in doubt before a member that remembers a later run accepts it;</li>
  *   <li>a read shows all that was acknowledged before it;</li>
  *   <li>no member begins a cluster while members of an existing one can tell it, or without all its members;</li>
+ *   <li>a member that has heard of a cluster begins no other, even if all members of that one lose their disks;</li>
  *   <li>after the mistakes, a cluster has a leader if most of its members have lost nothing.</li>
  * </ul>
  */
