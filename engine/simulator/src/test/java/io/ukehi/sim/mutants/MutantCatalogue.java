@@ -229,8 +229,9 @@ final class MutantCatalogue
         add(49, "a torn end is taken for damage", "internal/segment/NativeSegmentScan",
             "final boolean isVouched = at < marks.durablePosition() ||",
             "final boolean isVouched = at < marks.durablePosition() || RecoveryTable.Place.ZEROS != found ||");
-        add(48, "a torn end is left where it is", "internal/log/LogRecovery",
-            "found.isHeld() || found.isTorn || marks.hasTrailers()", "found.isHeld()");
+        MUTANTS.add(new Mutant("a torn end is left where it is", 48, "internal/log/LogRecovery",
+            "found.isHeld() || found.isTorn || marks.hasTrailers()", "found.isHeld()")
+            .huntedBy("internal.log.LogHunt"));
         add(50, "what a failed fsync left behind counts as durable", "internal/log/LogRecovery",
             "        newest.file().write(0, SegmentHeader.LENGTH);\n" +
             "        newest.file().bypassMappingOnce();\n" +
