@@ -42,6 +42,7 @@ class RareSeedsTest
         "73007427, a client sends a burst while a datagram is longer than the longest message",
         "121002805, users send bursts to members that are far apart and accept one command at a time",
         "165435707566819, a client's machine gets a new address just before the client first reaches the leader",
+        "183702160561507, a client sends a numbered command to a cluster that has just taken its leader's address",
         "200914234252119, a follower answers a delayed offer of a snapshot after it has answered a later one",
         "243206998088387, only bars have expired, and a change of leader has stopped their time",
         "270417487968179, unused names fill the memory for replies while other clients have all sessions"})

@@ -37,7 +37,8 @@ final class OtherCluster implements StateMachine
     final int placeId;
     /**
      * Whether a client has read that member's answer after the address changed hands. The client cannot know that yet,
-     * and may open a session here. It never uses that session.
+     * and may open a session here. It never uses that session, but may send commands of its old one, which this cluster
+     * must refuse.
      */
     boolean isMistakenForMember;
     private final SimWorld world;
@@ -115,7 +116,7 @@ final class OtherCluster implements StateMachine
     private void cycle(final long nowNs)
     {
         replica.onCycle(nowNs, 1_800_000_000_000_000_000L + nowNs);
-        frontend.poll(nowNs);
+        frontend.poll(nowNs, isMistakenForMember);
         replica.doWork();
         frontend.send(nowNs);
     }

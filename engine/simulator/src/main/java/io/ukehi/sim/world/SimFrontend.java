@@ -69,12 +69,16 @@ final class SimFrontend implements FrontendPort
         frontend.onMembers(index, SimAddresses.endpoints(configuration.members()));
     }
 
-    /** The part of a cycle before the replica's work. Returns work done. */
-    int poll(final long nowNs)
+    /**
+     * The part of a cycle before the replica's work. Returns work done.
+     *
+     * @param mayGetForeignCommands whether a client may send commands of a session that another cluster has opened.
+     */
+    int poll(final long nowNs, final boolean mayGetForeignCommands)
     {
         final int workCount = service.poll(nowNs) + service.keepSessions(nowNs);
         final long harmless = drops.get(DropReason.UNKNOWN_SESSION) + drops.get(DropReason.NO_ROOM_TO_ANSWER);
-        Rule.check(drops.total() == harmless && 0 == service.refusedCount(),
+        Rule.check(drops.total() == harmless && (mayGetForeignCommands || 0 == service.refusedCount()),
             "a member understands every message of a client", station.nodeId, drops.total());
         return workCount;
     }

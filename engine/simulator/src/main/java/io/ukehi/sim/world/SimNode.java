@@ -208,7 +208,7 @@ final class SimNode implements RaftInvariants.Replica, RunningMember
     {
         beginCycle();
         final long workedBeforeNs = workedNs;
-        int workCount = frontend.poll(cycleNs);
+        int workCount = frontend.poll(cycleNs, false);
         rules.beforeCycle(replica.raft());
         final boolean wasReceiving = world.latecomers().isAwaited(this) && isReceiving();
         introduce();
