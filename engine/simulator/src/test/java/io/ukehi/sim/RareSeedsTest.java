@@ -23,6 +23,7 @@ class RareSeedsTest
         "DISASTERS, 73004533, the old cluster drops a command that the recovered one has applied",
         "DISASTERS, 79000321, a line joins the archive of a lost log to a snapshot of the salvaged one",
         "DISASTERS, 82001717, a member that is restored late makes the serving cluster skip terms",
+        "DISASTERS, 183702160565093, a line without files of its own has only the lost log of its parent",
         "DISASTERS, 204395551591517, the archive replays a command whose id the old cluster has used again",
         "DISASTERS, 270417487969281, the first leader after an outage is replaced before it has sent an entry",
         "OVERLOADS, 121000690, cancelled queries fill a client's share at a follower that is slow to apply",

@@ -68,7 +68,7 @@ public record LeftOut(Timeline line, long commands, long unreadCount)
     private static LeftOut of(final Range range, final Timeline line)
     {
         final long sharedIndex = Math.clamp(range.timeline().sharedIndex(line), 0, range.toIndex());
-        if (mayHaveTwoLogs(Math.min(sharedIndex, line.lastIndex()), range, line))
+        if (mayHaveTwoLogs(lastInBoth(range.timeline(), line, Math.min(sharedIndex, line.lastIndex())), range, line))
         {
             return new LeftOut(line, 0, line.lastIndex());
         }
@@ -85,6 +85,23 @@ public record LeftOut(Timeline line, long commands, long unreadCount)
         final long unsure = isCompared ? 0 : Math.min(commands[0], keptIndex - sharedIndex - keptCount);
         return new LeftOut(
             line, commands[0] - unsure, Math.max(0, line.lastIndex() - sharedIndex) - readCount + unsure);
+    }
+
+    /** The last entry up to an index that both lines have recorded; that index if there is none. */
+    private static long lastInBoth(final Timeline one, final Timeline other, final long index)
+    {
+        for (final Recording ofOne : one.recordings().reversed())
+        {
+            for (final Recording ofOther : other.recordings().reversed())
+            {
+                final long last = Math.min(index, Math.min(ofOne.lastIndex(), ofOther.lastIndex()));
+                if (last >= Math.max(ofOne.firstIndex(), ofOther.firstIndex()))
+                {
+                    return last;
+                }
+            }
+        }
+        return index;
     }
 
     /** A cluster that has lost entries and kept its identity has had two logs, and each line may continue another. */
