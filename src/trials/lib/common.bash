@@ -241,3 +241,4 @@ finish()
     exit "$failed"
 }
 trap finish EXIT
+needs setpriv

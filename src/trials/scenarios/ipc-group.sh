@@ -2,7 +2,7 @@
 # A member and its client run as two users. The client connects only if it is in the group that the member names.
 # shellcheck disable=SC2046 # "as" prints the words of a command.
 . "$(dirname "$0")/../lib/common.bash"
-needs root setpriv
+needs root
 unset UKEHI_DRIVER_MODE UKEHI_IDLE_STRATEGY
 chmod 1777 "$work"
 export UKEHI_AERON_DIR=$work/driver UKEHI_CLIENT_AERON_DIR=$work/driver UKEHI_JAVA_OPTS=-Duser.name=trial$$

@@ -51,7 +51,7 @@ final class UpgradeOperator
         {
             releases.add(first.withFee(Lineage.EMPTY, hasOtherFees ? i : 1).withWords(hasOtherWords ? i : 1)
                 .withBugs(!hasOtherBugs ? bugs : random.nextBoolean() ? 0 : random.nextInt(ALL_BUGS + 1))
-                .withDigest(hasOtherDigests ? digests[random.between(2, 4)] : first.digest()));
+                .withDigest(hasOtherDigests ? digests[2 == i ? random.between(3, 4) : 2] : first.digest()));
         }
         target = releases.getLast();
         for (final UpgradeMember member : world.members)
