@@ -13,7 +13,9 @@ of_ukehi()
 {
     start_ukehi
     for outstanding in 1000 1; do
-        ukehi load --store --length 256 --keys 10000 --outstanding $outstanding --warm-up 8 --duration 4 \
+        # The members' compilers need the first warm-up, on a slow machine for half a minute.
+        ukehi load --store --length 256 --keys 10000 --outstanding $outstanding \
+            --warm-up $((outstanding > 1 ? 40 : 8)) --duration 4 \
             --save puts > puts.log || { bad "$(cat puts.log)"; exit; }
         echo "$(figure perSecond puts.json) $(figure p50Ns puts.json) $(figure p99Ns puts.json)" |
             awk '{ printf "%d %d %d\n", $1, $2 / 1000, $3 / 1000 }' >> "ukehi-$outstanding.txt"
