@@ -293,6 +293,22 @@ class LauncherTest
         assertTrue(said.matches("(?s).*ukehi-engine-1.jar.*(:[^:]*/own/[ab].jar){2};.*"), said);
     }
 
+    /** A user's service or authenticator may bring its own Bouncy Castle, whose jars do not mix with other versions. */
+    @ParameterizedTest
+    @CsvSource({"certificates, true", "chaos, true", "bridge, false", "node, false"})
+    @Tag("long")
+    void shouldAddBouncyCastleOnlyToWriteCertificates(final String command, final boolean isAdded) throws Exception
+    {
+        Files.copy(jar, tree.resolve("engine/target/lib/bcprov-jdk18on-1.jar"));
+        Files.copy(jar, tree.resolve("engine/target/lib/agrona-1.jar"));
+
+        assertEnds(launch(Map.of("UKEHI_NO_BUILD", "1", "JAVA_HOME", JDK, "UKEHI_CLASSPATH", "own.jar"), command));
+
+        final String said = Files.readString(output);
+        assertTrue(said.matches("(?s).*/agrona-1.jar.*:own.jar;.*"), said);
+        assertEquals(isAdded, said.contains("/bcprov-jdk18on-1.jar"), said);
+    }
+
     /** As cron and systemd start it. Whether this machine has a JDK where the launcher looks is not known. */
     @Tag("long")
     @Test

@@ -102,7 +102,7 @@ public final class Authority
         final byte[] id = own.getExtensionValue(Extension.subjectKeyIdentifier.getId());
         keyId = (null == id ? idOf(own.getPublicKey()) :
             SubjectKeyIdentifier.getInstance(JcaX509ExtensionUtils.parseExtensionValue(id))).getKeyIdentifier();
-        key = Der.privateKey(TextFile.read(keyFile), own.getPublicKey(), FIRST);
+        key = Der.privateKey(TextFile.read(keyFile), keyFile.toString(), own.getPublicKey(), FIRST);
         if (!"EC".equals(key.getAlgorithm()) || !Credentials.arePair(key, own))
         {
             throw new KeyException(

@@ -195,7 +195,7 @@ public final class Credentials
                     "unpacks the bundle" : ""));
             }
         }
-        final PrivateKey found = Der.privateKey(pem, certificates.getFirst().getPublicKey(), OTHER_KEY);
+        final PrivateKey found = Der.privateKey(pem, KEY_FILE, certificates.getFirst().getPublicKey(), OTHER_KEY);
         if (!arePair(found, certificates.getFirst()))
         {
             throw new KeyException(KEY_FILE + " is not the key of the first certificate in " + CERTIFICATE_FILE + ": " +
@@ -208,7 +208,7 @@ public final class Credentials
     {
         try
         {
-            return arePair(Der.privateKey(pem, certificate.getPublicKey(), OTHER_KEY), certificate);
+            return arePair(Der.privateKey(pem, KEY_FILE, certificate.getPublicKey(), OTHER_KEY), certificate);
         }
         catch (final GeneralSecurityException ignore) // The key is of another kind.
         {

@@ -1,5 +1,6 @@
 package io.ukehi.internal.security;
 
+import io.ukehi.internal.os.TextFile;
 import java.io.ByteArrayOutputStream;
 import java.security.GeneralSecurityException;
 import java.security.KeyException;
@@ -47,14 +48,15 @@ final class Der
     }
 
     /** Reads a key as PKCS #8, or in the older forms for RSA and EC that OpenSSL and cert-manager write. */
-    static PrivateKey privateKey(final String pem, final PublicKey publicKey, final String remedy)
+    static PrivateKey privateKey(final String pem, final String file, final PublicKey publicKey, final String remedy)
         throws GeneralSecurityException
     {
         final Matcher block = KEY.matcher(pem);
         if (!block.find())
         {
-            throw new KeyException("the file of the key has no PRIVATE KEY in PEM without a password: convert it " +
-                "with \"openssl pkey\", which also removes a password");
+            throw new KeyException(file + " has no PRIVATE KEY in PEM without a password: convert it with " +
+                "\"openssl pkey\", which also removes a password" +
+                (TextFile.isReadable(pem) ? "" : ". If it is a text, save it in UTF-8 instead"));
         }
         try
         {

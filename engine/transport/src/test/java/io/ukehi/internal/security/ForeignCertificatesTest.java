@@ -116,6 +116,15 @@ class ForeignCertificatesTest
     }
 
     @Test
+    void shouldNameAFileWithoutAKeyAndItsRemedy() throws GeneralSecurityException, IOException
+    {
+        put(own.pem, own.pem, root.pem);
+        assertRefused("tls.key has no PRIVATE KEY in PEM without a password: convert it");
+        Files.writeString(directory.resolve("tls.key"), own.key(), StandardCharsets.UTF_16LE);
+        assertRefused("save it in UTF-8");
+    }
+
+    @Test
     void shouldNameAnIssuerThatHasExpiredAndWatchTheCa() throws GeneralSecurityException, IOException
     {
         final Issued expired = issue("CN=Issuing", Authority.newKeys(), root, -1);

@@ -166,7 +166,8 @@ final class ImportReader
         if (text.indexOf(0) >= 0)
         {
             throw new IllegalStateException("line " + lineCount + " is not in UTF-8, or has a zero byte. Convert the " +
-                "file to UTF-8, for example with \"iconv -f windows-1252 -t utf-8\". If it is compressed, unpack it");
+                "file to UTF-8, for example with \"iconv -f windows-1252 -t utf-8\", or with \"-f utf-16le\" for " +
+                "UTF-16 without a byte order mark. If it is compressed, unpack it");
         }
         // The parser reads each character alone, and a StringReader would take a lock for each.
         return new JSONTokener(Reader.of(text));
