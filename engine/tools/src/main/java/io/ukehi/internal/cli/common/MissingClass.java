@@ -23,6 +23,11 @@ public final class MissingClass
     static String explain(final String name, final String classPath)
     {
         final String start = "the class " + name + " was not found";
+        if (name.startsWith("org.bouncycastle."))
+        {
+            return start + ": add the dependency org.bouncycastle:bcpkix-jdk18on to your program. For classes that " +
+                "the launcher runs, add the jars of your Bouncy Castle to " + VARIABLE;
+        }
         if (null == classPath || classPath.isBlank())
         {
             return start + ", and " + VARIABLE + " is not set. Export that variable, with the jars or directories " +

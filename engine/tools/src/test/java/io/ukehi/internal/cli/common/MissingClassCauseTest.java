@@ -26,6 +26,14 @@ class MissingClassCauseTest
         assertExplained("", ", and UKEHI_CLASSPATH is not set.");
     }
 
+    /** A program that calls the command line without the launcher ignores the variable. */
+    @Test
+    void shouldNameTheDependencyWhenBouncyCastleIsMissing()
+    {
+        final String text = MissingClass.explain("org.bouncycastle.asn1.ASN1Encodable", null);
+        assertTrue(text.contains("org.bouncycastle:bcpkix-jdk18on"), text);
+    }
+
     @Test
     void shouldNameOnlyTheEntriesThatAreMissing()
     {
