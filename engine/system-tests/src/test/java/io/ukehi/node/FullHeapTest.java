@@ -270,8 +270,8 @@ class FullHeapTest
                 assertNotNull(groups.failure());
                 assertEquals(503, liveness());
             }
-            // The ports and the directory are free again.
-            UkehiGroups.launch(new Member(directory, setUp)::context).close();
+            // The ports and the directory are free again. This member may replay the log, and must not fill the heap.
+            UkehiGroups.launch(new Member(directory, setUp.endsWith("state") ? "plain" : setUp)::context).close();
         }
 
         private static void invoke(final UkehiNode node)
