@@ -240,6 +240,14 @@ class DifferentRulesTest
         assertTrue(node.failure().getMessage().contains("differs from that of a majority"), node.failure().toString());
     }
 
+    /** If the next member stopped before this one is ready, no majority would be left. */
+    private static void restart(final TestCluster cluster, final int id)
+    {
+        cluster.stop(id);
+        final UkehiNode restarted = cluster.start(id);
+        Await.await(() -> restarted.health().isReady());
+    }
+
     @Test
     void shouldAnswerAllTheWhileWhenMembersAreUpgradedOneByOneAndACommandChangesTheVersion() throws Exception
     {
@@ -248,9 +256,8 @@ class DifferentRulesTest
             count(cluster);
             for (int id = 1; id <= 3; id++)
             {
-                cluster.stop(id);
                 versions[id] = UPGRADED;
-                cluster.start(id);
+                restart(cluster, id);
                 count(cluster);
                 assertTrue(countOf(cluster) >= (id + 1) * SNAPSHOT_ENTRIES);
             }
@@ -268,8 +275,7 @@ class DifferentRulesTest
             Await.await(() -> cluster.allHave(NodeCounters.Kind.SNAPSHOT_INDEX, index));
             for (int id = 1; id <= 3; id++)
             {
-                cluster.stop(id);
-                cluster.start(id);
+                restart(cluster, id);
                 assertEquals(after, countOf(cluster));
             }
             assertEquals(List.of(), cluster.errors());
