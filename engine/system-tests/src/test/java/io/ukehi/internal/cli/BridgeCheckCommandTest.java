@@ -129,6 +129,17 @@ class BridgeCheckCommandTest
 
     @Tag("long")
     @Test
+    void shouldGiveNoMemberThePortOfTheGateway()
+    {
+        // Ports are picked in ascending order, so the first member would get this one.
+        final String endpoint = "localhost:" + (FreePorts.pick() + 1);
+        final String printed =
+            Tool.run(1, "bridge", "check", "--service", FIXTURES + "Tally", "--ingress", endpoint, "--", "true");
+        assertTrue(printed.contains("no client has opened a session at the gateway"), printed);
+    }
+
+    @Tag("long")
+    @Test
     void shouldEndAsForWrongUsageWhenTheClientCannotBeStarted()
     {
         final String printed = Tool.run(2, "bridge", "check", "--service", FIXTURES + "Tally", "--ingress", ingress,

@@ -71,6 +71,7 @@ class CheckPartsTest
     void shouldLetTheGatewayListenForTheMembersOnlyOnLoopback()
     {
         assertEquals("aeron:udp?endpoint=localhost:0", new Members(
-            observations, null, new Waiter(observations, () -> false), "none").clientSettings().responseChannel());
+            observations, null, new Waiter(observations, () -> false), "none", "aeron:ipc")
+            .clientSettings().responseChannel());
     }
 }

@@ -41,6 +41,12 @@ final class ClientProgram extends Workload
     }
 
     @Override
+    String gatewayPlace()
+    {
+        return Ingress.place(ingress);
+    }
+
+    @Override
     ConsensusModule.Context open(final Observations shared, final Waiter waits, final Aeron aeron)
     {
         observations = shared;

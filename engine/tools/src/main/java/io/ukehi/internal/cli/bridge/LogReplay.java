@@ -1,6 +1,7 @@
 package io.ukehi.internal.cli.bridge;
 
 import io.aeron.Aeron;
+import io.aeron.CommonContext;
 import io.aeron.cluster.ConsensusModule;
 import io.aeron.cluster.client.AeronCluster;
 import io.aeron.cluster.codecs.MessageHeaderDecoder;
@@ -44,6 +45,12 @@ final class LogReplay extends Workload
         this.clusterDirectory = clusterDirectory;
         this.archiveDirectory = archiveDirectory;
         this.limit = limit;
+    }
+
+    @Override
+    String gatewayPlace()
+    {
+        return CommonContext.IPC_CHANNEL;
     }
 
     @Override

@@ -26,6 +26,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.agrona.CloseHelper;
 
 /** The three members of a check, in this process and on the loopback interface. */
@@ -60,13 +61,16 @@ final class Members
         final Observations observations,
         final SnapshotCopies copies,
         final Waiter waiter,
-        final String aeronDirectoryName)
+        final String aeronDirectoryName,
+        final String gatewayPlace)
     {
         this.observations = observations;
         this.copies = copies;
         this.waiter = waiter;
         this.aeronDirectoryName = aeronDirectoryName;
-        final int[] ports = FreePorts.pick(2 * ALL.size());
+        // The gateway starts after the members, so its port still looks free.
+        final int[] ports = IntStream.of(FreePorts.pick(2 * ALL.size() + 1))
+            .filter(port -> !gatewayPlace.endsWith(":" + port)).toArray();
         addresses = ALL.stream().map(id -> id + "=localhost:" + ports[2 * id - 2] + ":" + ports[2 * id - 1])
             .collect(Collectors.joining(","));
         waiter.addDuty(this::checkRunning);

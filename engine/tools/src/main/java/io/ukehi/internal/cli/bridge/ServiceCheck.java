@@ -127,7 +127,8 @@ public final class ServiceCheck
             final Aeron aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName())
                 .driverTimeoutMs(LIVENESS_TIMEOUT.toMillis()).errorHandler(errors));
             final SnapshotCopies copies = new SnapshotCopies(aeron, observations.calls);
-            final Members members = new Members(observations, copies, waiter, driver.aeronDirectoryName());
+            final Members members =
+                new Members(observations, copies, waiter, driver.aeronDirectoryName(), workload.gatewayPlace());
             final Phases phases = new Phases(observations, waiter, members, copies, workload, progress);
             try
             {

@@ -34,6 +34,9 @@ public abstract class Workload
         return new LogReplay(clusterDirectory, archiveDirectory, limit);
     }
 
+    /** Where the gateway will listen: see {@link Ingress#place}. */
+    abstract String gatewayPlace();
+
     /** Prepares the work, and returns the settings of the gateway. */
     abstract ConsensusModule.Context open(Observations observations, Waiter waiter, Aeron aeron)
         throws IOException, InterruptedException;
