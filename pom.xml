@@ -5,7 +5,7 @@
 
     <groupId>io.ukehi</groupId>
     <artifactId>ukehi-parent</artifactId>
-    <version>0.8.0-SNAPSHOT</version>
+    <version>0.9.0-SNAPSHOT</version>
     <packaging>pom</packaging>
     <name>Ukehi</name>
     <description>An embeddable, off-heap Raft replication engine for low-latency Java.</description>

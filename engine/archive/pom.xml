@@ -2,7 +2,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
     <modelVersion>4.0.0</modelVersion>
-    <parent><groupId>io.ukehi</groupId><artifactId>ukehi-parent</artifactId><version>0.8.0-SNAPSHOT</version><relativePath>../..</relativePath></parent>
+    <parent><groupId>io.ukehi</groupId><artifactId>ukehi-parent</artifactId><version>0.9.0-SNAPSHOT</version><relativePath>../..</relativePath></parent>
     <artifactId>ukehi-archive</artifactId>
     <name>Ukehi archive</name>
     <description>Copies the log and snapshots into an archive, and replays them without a cluster.</description>

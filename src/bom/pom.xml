@@ -5,7 +5,7 @@
     <!-- It has no parent: a program that imports a BOM also gets the versions that the BOM's parent sets. -->
     <groupId>io.ukehi</groupId>
     <artifactId>ukehi-bom</artifactId>
-    <version>0.8.0-SNAPSHOT</version>
+    <version>0.9.0-SNAPSHOT</version>
     <packaging>pom</packaging>
     <name>Ukehi BOM</name>
     <description>The versions of Ukehi's artifacts that belong together.</description>

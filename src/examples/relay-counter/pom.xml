@@ -9,7 +9,7 @@
     <properties>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <maven.compiler.release>25</maven.compiler.release>
-        <ukehi.version>0.8.0-SNAPSHOT</ukehi.version>
+        <ukehi.version>0.9.0-SNAPSHOT</ukehi.version>
         <!-- Agrona's buffers need this option, in tests and in the program. -->
         <argLine>--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED</argLine>
     </properties>

@@ -14,7 +14,7 @@
 
     <properties>
         <java.version>25</java.version>
-        <ukehi.version>0.8.0-SNAPSHOT</ukehi.version>
+        <ukehi.version>0.9.0-SNAPSHOT</ukehi.version>
         <!-- Agrona's buffers need this option. For "java -jar" it is in the manifest below. -->
         <argLine>--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED</argLine>
         <spring-boot.run.jvmArguments>${argLine}</spring-boot.run.jvmArguments>
