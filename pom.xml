@@ -73,7 +73,7 @@
         <lincheck.version>3.7</lincheck.version>
         <jcstress.version>0.16</jcstress.version>
         <slf4j.version>2.0.20</slf4j.version>
-        <!-- Agrona's buffers and Aeron need this package. The launcher and the tests also open sun.nio.ch, for faster sockets. -->
+        <!-- Agrona's buffers and Aeron need this package. -->
         <jvm.opens>--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED</jvm.opens>
         <test.jit/>
         <!-- JUnit interrupts a test after this time, unless the test has a timeout of its own. -->
@@ -158,8 +158,7 @@
                     <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.7.0</version>
                     <configuration>
                         <!-- A media driver writes its whole file of counters when it starts: 40 MiB by default. -->
-                        <argLine>${jvm.opens} --add-opens=java.base/sun.nio.ch=ALL-UNNAMED
-                            -Daeron.counters.buffer.length=1m ${test.jit} ${test.jvm.args}</argLine>
+                        <argLine>${jvm.opens} -Daeron.counters.buffer.length=1m ${test.jit} ${test.jvm.args}</argLine>
                         <trimStackTrace>false</trimStackTrace>
                         <systemPropertyVariables>
                             <java.util.logging.config.file>${maven.multiModuleProjectDirectory}/src/build/test-logging.properties</java.util.logging.config.file>

@@ -70,7 +70,7 @@
                                 <manifestEntries>
                                     <Implementation-Version>${project.version}</Implementation-Version>
                                     <Main-Class>io.ukehi.cli.UkehiTool</Main-Class>
-                                    <Add-Opens>java.base/jdk.internal.misc java.base/sun.nio.ch</Add-Opens>
+                                    <Add-Opens>java.base/jdk.internal.misc</Add-Opens>
                                 </manifestEntries>
                             </archive>
                         </configuration>

@@ -53,7 +53,7 @@
                 <configuration>
                     <archive>
                         <manifestEntries>
-                            <Add-Opens>java.base/jdk.internal.misc java.base/sun.nio.ch</Add-Opens>
+                            <Add-Opens>java.base/jdk.internal.misc</Add-Opens>
                         </manifestEntries>
                     </archive>
                 </configuration>

@@ -1,7 +1,7 @@
 # The processes of a run: their settings, and the loops that start them again. A process is named by its member's id,
 # or "clients". NAME.pid exists while it runs, and NAME.expected says that a fault has ended it.
 export JAVA_HOME=$jdk UKEHI_JAVA_OPTS=-XX:TieredStopAtLevel=1
-jvm=("$jdk/bin/java" --add-opens=java.base/{jdk.internal.misc,sun.nio.ch}"=ALL-UNNAMED" -Xlog:disable
+jvm=("$jdk/bin/java" --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED -Xlog:disable
     -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData -Xmx256m "-XX:ErrorFile=$OUT/crash-%p.log")
 settings=(-Dukehi.{read.lease=true,segment.length=64k,max.command.length=16k,snapshot.length=384k,keys.retention=120s})
 [ "$SHORT_LOG" = 0 ] || settings+=(-Dukehi.snapshot.{tail.entries=50,lag.entries=200,transfer.rate=4m})

@@ -28,7 +28,7 @@ for count in ${COUNTS:-12 128 1000}; do
     rm -rf 1 1.log crowd.log busy end /dev/shm/crowd*
     start 1 "$(members 1)"
     await_leader "$(clients 1)"
-    JAVA_FLAGS="-Xmx3g -XX:MaxDirectMemorySize=4g --add-opens=java.base/sun.nio.ch=ALL-UNNAMED" \
+    JAVA_FLAGS="-Xmx3g -XX:MaxDirectMemorySize=4g" \
         java 300 Crowd.java "$(clients 1)" "$count" > crowd.log 2>&1 &
     pids[crowd]=$!
     await 90 grep -qs '^connected' crowd.log || { bad "$count clients do not connect: $(tail -n 3 crowd.log)"; exit; }

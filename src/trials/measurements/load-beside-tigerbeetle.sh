@@ -22,8 +22,7 @@ classes="classes:$jar:$tree/engine/target/lib/*"
 "$jdk/bin/javac" -cp "$classes" -d classes \
     "$tree"/src/examples/ledger/src/main/java/com/example/ledger/Ledger{,Node}.java \
     "$script_dir/LedgerLoad.java" || { bad "the ledger does not compile"; exit; }
-program=("$jdk/bin/java" --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED
-    --add-opens=java.base/sun.nio.ch=ALL-UNNAMED -cp "$classes")
+program=("$jdk/bin/java" --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED -cp "$classes")
 
 # Both write lines of: transfers a second, p50 and p99.
 of_ukehi()

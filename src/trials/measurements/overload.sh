@@ -5,7 +5,7 @@
 . "$(dirname "$0")/../lib/measure.bash"
 length=${LENGTH:-60}
 for cost in ${COSTS:-100 1000}; do
-    JAVA_FLAGS="--add-opens=java.base/sun.nio.ch=ALL-UNNAMED" java $((4 * length + 400)) Overload.java \
+    java $((4 * length + 400)) Overload.java \
         "$(members 1 2 3)" "$(clients 1 2 3)" "$cost" "$length" 2> "$cost.log" &&
         good "commands of $cost us: no election, and no session or command was lost" ||
         bad "commands of $cost us: $(tail -n 3 "$cost.log")"

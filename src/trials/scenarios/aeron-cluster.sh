@@ -12,7 +12,7 @@ export UKEHI_ELECTION_TIMEOUT_MIN=400ms UKEHI_ELECTION_TIMEOUT_MAX=700ms UKEHI_I
 classes="$work:$jar:${jar%.jar}-tests.jar:$tree/engine/target/lib/*:$AERON_CLASSES"
 "$jdk/bin/javac" -proc:none -cp "$classes" -d "$work" "$script_dir/AeronServices.java" ||
     { bad "AeronServices.java does not compile"; exit; }
-jvm=("$jdk/bin/java" --add-opens=java.base/{jdk.internal.misc,sun.nio.ch,java.util.zip}"=ALL-UNNAMED" -ea
+jvm=("$jdk/bin/java" --add-opens=java.base/{jdk.internal.misc,java.util.zip}"=ALL-UNNAMED" -ea
     -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$classes")
 tutorial=io.aeron.samples.cluster.tutorial
 ingress=localhost:9002

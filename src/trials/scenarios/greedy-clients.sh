@@ -15,7 +15,7 @@ for id in 1 2 3; do
 done
 [ -z "${SECURE:-}" ] || export UKEHI_CLIENT_SECURITY_DIR=$work/pki/modest
 await_leader "$UKEHI_CLIENT_ENDPOINTS"
-export JAVA_FLAGS="--add-opens=java.base/sun.nio.ch=ALL-UNNAMED -Xmx3g -XX:MaxDirectMemorySize=6g"
+export JAVA_FLAGS="-Xmx3g -XX:MaxDirectMemorySize=6g"
 java $((length + 90)) GreedyClients.java modest $((length + 10)) > modest.log 2>&1 &
 pids[modest]=$!
 await 60 grep -qs connected modest.log || { bad "the modest client does not connect: $(tail -n 3 modest.log)"; exit; }

@@ -9,7 +9,7 @@ count=${CLIENTS:-500}
 export UKEHI_SESSION_LIMIT=$((count + 16)) UKEHI_CLIENT_ENDPOINTS=$(clients 1 2 3)
 for id in 1 2 3; do start $id "$(members 1 2 3)"; done
 await_leader "$UKEHI_CLIENT_ENDPOINTS"
-export JAVA_FLAGS="--add-opens=java.base/sun.nio.ch=ALL-UNNAMED -Xmx3g -XX:MaxDirectMemorySize=6g"
+export JAVA_FLAGS="-Xmx3g -XX:MaxDirectMemorySize=6g"
 java 400 ReturningClients.java "$UKEHI_CLIENT_ENDPOINTS" "$count" > clients.log 2>&1 &
 pids[clients]=$!
 await 120 grep -qs ^connected clients.log || { bad "the clients do not connect: $(tail -n 3 clients.log)"; exit; }

@@ -345,9 +345,6 @@ class ArchitectureTest
     {
         noClasses().that().resideInAPackage(packageOf("internal.aeron"))
             .and().resideOutsideOfPackage(packageOf("internal.aeron.version"))
-            // These reflect on the JDK's sockets.
-            .and().haveSimpleNameNotEndingWith("SourceAddresses")
-            .and().haveSimpleNameNotEndingWith("UdpOffload")
             .should().dependOnClassesThat().areAssignableTo(AccessibleObject.class)
             .check(ENGINE);
         noClasses().that()
@@ -603,15 +600,14 @@ class ArchitectureTest
     }
 
     /**
-     * Two of the others only allocate memory or set a flag, and two check each range before they read it. The last
-     * two reach fields of a socket and of a poller, whose types they check.
+     * One of the others only allocates memory, and two check each range before they read it. The last two reach
+     * fields of the JDK and of a poller, whose types they check.
      */
     @Test
     void shouldLeaveUncheckedAccessesToMemory()
     {
         noClasses().that()
-            .haveNameNotMatching(
-                ".*\\.(Memory|NativeBlocks|FileChannels|EntryFrame|Block|SourceAddresses|SocketLists)(\\$.*)?")
+            .haveNameNotMatching(".*\\.(Memory|NativeBlocks|EntryFrame|Block|JdkInternals|SocketLists)(\\$.*)?")
             .should().dependOnClassesThat(belongToAnyOf(org.agrona.UnsafeApi.class))
             .check(ENGINE);
     }

@@ -58,7 +58,7 @@ final class WalletCluster implements AutoCloseable
     /** Returns when the accounts are open. */
     void start(final int accounts) throws IOException
     {
-        final Jvm jvm = Jvm.with(Jvm.FAST_SOCKETS, "-XX:+UseG1GC", "-Xmx1g").flags(flags).classPath(classPath);
+        final Jvm jvm = Jvm.with("-XX:+UseG1GC", "-Xmx1g").flags(flags).classPath(classPath);
         for (int id = 1; id <= SIZE; id++)
         {
             members.start(id, jvm.program(WalletMember.class, id, members.members(SIZE), members.data(id)));

@@ -79,7 +79,7 @@ class ComparisonTest
     void shouldCompareEachSystemAndTuneOnlyAeronCluster() throws Exception
     {
         final Path output = directory.resolve("output");
-        final Process bench = Jvm.brief(Jvm.FAST_SOCKETS, OVERRIDE).program(ClusterBenchmark.class, "compare",
+        final Process bench = Jvm.brief(OVERRIDE).program(ClusterBenchmark.class, "compare",
             "--aeron=1408,packed", "--outstanding=4", "--rounds=1", "--warmup=0", "--port", PORT,
             "--directory", directory.resolve("logs"))
             .redirectErrorStream(true).redirectOutput(output.toFile()).start();
@@ -120,7 +120,7 @@ class ComparisonTest
     void shouldCompareTheThroughputAndTheLatencyOfTheBook() throws Exception
     {
         final Path output = directory.resolve("output");
-        final Process bench = Jvm.brief(Jvm.FAST_SOCKETS, OVERRIDE).program(ClusterBenchmark.class, "compare",
+        final Process bench = Jvm.brief(OVERRIDE).program(ClusterBenchmark.class, "compare",
             "--systems=ukehi-book", "--aeron=1408", "--outstanding=64", "--rate=1000", "--rounds=1", "--warmup=0",
             "--port", PORT, "--directory", directory.resolve("logs"))
             .redirectErrorStream(true).redirectOutput(output.toFile()).start();

@@ -61,7 +61,7 @@ class DriverRestartTest
 
     private Process startDriver() throws IOException
     {
-        return Jvm.with(Jvm.FAST_SOCKETS, "-Daeron.dir=" + directory, "-Daeron.threading.mode=SHARED",
+        return Jvm.with("-Daeron.dir=" + directory, "-Daeron.threading.mode=SHARED",
             "-Daeron.dir.delete.on.start=true").program(MediaDriver.class).inheritIO().start();
     }
 

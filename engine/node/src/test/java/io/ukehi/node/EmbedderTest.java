@@ -114,7 +114,7 @@ class EmbedderTest
 
     private void assertEnds(final Place place, final boolean isInvoked) throws Exception
     {
-        final Jvm jvm = Jvm.brief(Jvm.FAST_SOCKETS, "-Xmx256m", "-XX:+UseSerialGC");
+        final Jvm jvm = Jvm.brief("-Xmx256m", "-XX:+UseSerialGC");
         try (Child child = new Child(jvm.program(Embedder.class, place, isInvoked, directory)))
         {
             assertEquals(Embedder.EXIT_CODE, child.awaitExit(30), child.output());

@@ -39,7 +39,7 @@ final class TutorialCluster extends ProcessCluster
     @Override
     public void start(final int id) throws IOException
     {
-        start(id, Jvm.with(Jvm.FAST_SOCKETS, "-Xmx256m", "-Dukehi.segment.length=2m", "-Dukehi.snapshot.entries=10000",
+        start(id, Jvm.with("-Xmx256m", "-Dukehi.segment.length=2m", "-Dukehi.snapshot.entries=10000",
             "-Dukehi.snapshot.tail.entries=" + tailEntries, "-Dukehi.aeron.dir=" + aeronDirectory(id))
             .program(nodeProgram, id, members(SIZE)).directory(directory.toFile()));
     }
@@ -54,7 +54,7 @@ final class TutorialCluster extends ProcessCluster
     List<String> runAndKillTheLeader(final Class<?> client, final int count, final Pattern progress) throws Exception
     {
         final List<String> lines = new ArrayList<>();
-        final Process process = Jvm.with(Jvm.FAST_SOCKETS, "-Xmx256m").program(client, count, endpoints())
+        final Process process = Jvm.with("-Xmx256m").program(client, count, endpoints())
             .directory(directory.toFile()).redirectError(ProcessBuilder.Redirect.INHERIT).start();
         try (BufferedReader output = process.inputReader())
         {

@@ -30,7 +30,7 @@ final class CounterCluster extends ProcessCluster
         super(count, directory);
         this.founders = founders;
         // With more processes than CPUs, compilers and collectors of those that start hold up all others.
-        jvm = Jvm.brief(Jvm.FAST_SOCKETS, "-Xmx256m", "-XX:+UseSerialGC");
+        jvm = Jvm.brief("-Xmx256m", "-XX:+UseSerialGC");
         Stream.of(NodeContext.DRIVER_MODE_PROP_NAME, CounterProcess.ELECTION_TIMEOUT_PROP_NAME)
             .filter(System.getProperties()::containsKey)
             .forEach(name -> jvm.flags("-D" + name + "=" + System.getProperty(name)));

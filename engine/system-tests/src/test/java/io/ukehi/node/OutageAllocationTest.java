@@ -59,8 +59,8 @@ class OutageAllocationTest
     }
 
     /**
-     * The JVM has no access to {@code sun.nio.ch}, and no second compiler that could hide an allocation. Three members
-     * have more files open than one, and the JDK's selector boxes their numbers.
+     * The JVM has no second compiler that could hide an allocation. Three members have more files open than one, and
+     * the JDK's selector boxes their numbers.
      */
     @Test
     void shouldAllocateNothingWhileMembersAreDown(@TempDir final Path directory) throws Exception

@@ -10,8 +10,6 @@ import java.util.stream.Stream;
 public final class Jvm
 {
     public static final String JAVA = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    /** With this flag, Linux sends and receives many datagrams with one system call. */
-    public static final String FAST_SOCKETS = "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED";
 
     private final List<String> command = new ArrayList<>(List.of(JAVA));
     private String classPath = System.getProperty("java.class.path");

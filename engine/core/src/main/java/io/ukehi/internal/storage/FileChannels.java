@@ -1,11 +1,12 @@
 package io.ukehi.internal.storage;
 
+import io.ukehi.internal.os.JdkInternals;
 import java.io.IOException;
+import java.lang.invoke.VarHandle;
 import java.nio.channels.FileChannel;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.util.Set;
-import org.agrona.UnsafeApi;
 
 /**
  * Opens the files of a data directory, so that an interrupt does not close them.
@@ -17,7 +18,8 @@ import org.agrona.UnsafeApi;
  */
 final class FileChannels
 {
-    private static final String SWITCH = "uninterruptible";
+    private static final VarHandle SWITCH =
+        JdkInternals.field("sun.nio.ch.FileChannelImpl", "uninterruptible", "boolean");
 
     private FileChannels()
     {
@@ -27,14 +29,9 @@ final class FileChannels
     static FileChannel open(final Path path, final OpenOption... options) throws IOException
     {
         final FileChannel channel = FileChannel.open(path, Set.of(options), DataRights.ofNewFile(path));
-        try
+        if (null != SWITCH && SWITCH.coordinateTypes().getFirst().isInstance(channel))
         {
-            UnsafeApi.putBooleanVolatile(
-                channel, UnsafeApi.objectFieldOffset(channel.getClass(), SWITCH), true);
-        }
-        catch (final InternalError ignore)
-        {
-            // This JDK has no such switch.
+            SWITCH.setVolatile(channel, true);
         }
         return channel;
     }

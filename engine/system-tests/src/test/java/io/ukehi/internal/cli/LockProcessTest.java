@@ -48,7 +48,7 @@ class LockProcessTest
         endpoints = local.endpoints();
         node = UkehiNode.launch(local.context(1, directory.resolve("node")));
         // A shell that does not replace itself by what it runs.
-        process = Jvm.brief(Jvm.FAST_SOCKETS).program(
+        process = Jvm.brief().program(
             UkehiTool.class, "lock", "-e", endpoints, "--timeout", "60", "--lease", "60", "venue", "--",
             "sh", "-c", "sleep 600 & echo $! > " + pidFile() + "; wait; echo ended")
             .redirectErrorStream(true).redirectOutput(directory.resolve("output").toFile()).start();

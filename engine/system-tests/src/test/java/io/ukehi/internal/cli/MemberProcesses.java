@@ -27,7 +27,7 @@ final class MemberProcesses extends ProcessCluster
     {
         super(SIZE, directory);
         groupCount = groups;
-        jvm = Jvm.brief(Jvm.FAST_SOCKETS, "-Xmx256m");
+        jvm = Jvm.brief("-Xmx256m");
         setting("ukehi.segment.length", "2m").setting("ukehi.driver.mode", "EMBEDDED").setting("ukehi.groups", groups);
         settings.lines().forEach(line -> setting(line.split("=")[0], line.split("=")[1]));
         for (int id = 1; id <= SIZE; id++)

@@ -1,21 +1,18 @@
 package io.ukehi.internal.aeron.offload;
 
 import io.aeron.driver.Configuration;
+import io.ukehi.internal.os.JdkInternals;
 import io.ukehi.internal.os.Platform;
 import java.io.FileDescriptor;
 import java.lang.invoke.MethodHandle;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.MethodType;
-import java.lang.reflect.Method;
 import java.nio.channels.DatagramChannel;
 
 /**
  * Lets Linux send or receive many datagrams with one system call. Each call takes some microseconds, most of them in
  * the kernel's network stack, which all these datagrams then pass together.
  * <p>
- * The JDK cannot set the two socket options for this. So this class calls the method with which it sets others, which
- * needs {@code --add-opens=java.base/sun.nio.ch=ALL-UNNAMED}. Without that flag, and on other systems, each datagram
- * takes a call of its own.
+ * The JDK cannot set the two socket options for this. So this class calls the private method with which it sets others.
+ * On other systems, and with a JDK that lacks this method, each datagram takes a call of its own.
  * <p>
  * One call takes up to 64 KiB. So datagrams of 8,960 bytes between the members save only about 5 % of the CPU time at
  * the highest rate, and Ukehi does not probe for them.
@@ -32,9 +29,9 @@ public final class UdpOffload
     private static final int UDP_SEGMENT = 103;
     private static final int UDP_GRO = 104;
 
-    /** Null if there is no access. */
-    private static final MethodHandle SET_OPTION = findSetOption();
-    private static final MethodHandle DESCRIPTOR = findDescriptor();
+    private static final MethodHandle SET_OPTION = JdkInternals.method("sun.nio.ch.Net", "setIntOption0",
+        FileDescriptor.class, boolean.class, int.class, int.class, int.class, boolean.class);
+    private static final MethodHandle DESCRIPTOR = JdkInternals.method("sun.nio.ch.SelChImpl", "getFD");
 
     private UdpOffload()
     {
@@ -42,7 +39,7 @@ public final class UdpOffload
 
     public static boolean isAvailable()
     {
-        return null != SET_OPTION && null != DESCRIPTOR;
+        return Platform.IS_LINUX && null != SET_OPTION && null != DESCRIPTOR;
     }
 
     /**
@@ -73,7 +70,7 @@ public final class UdpOffload
         }
         try
         {
-            final FileDescriptor descriptor = (FileDescriptor)DESCRIPTOR.invokeExact(channel);
+            final FileDescriptor descriptor = (FileDescriptor)DESCRIPTOR.invoke(channel);
             SET_OPTION.invokeExact(descriptor, false, LEVEL_UDP, option, value, false);
             return true;
         }
@@ -81,33 +78,6 @@ public final class UdpOffload
         {
             // An older kernel.
             return false;
-        }
-    }
-
-    private static MethodHandle findSetOption()
-    {
-        return find("sun.nio.ch.Net", "setIntOption0",
-            FileDescriptor.class, boolean.class, int.class, int.class, int.class, boolean.class);
-    }
-
-    private static MethodHandle findDescriptor()
-    {
-        final MethodHandle method = find("sun.nio.ch.SelChImpl", "getFD");
-        return null == method ? null :
-            method.asType(MethodType.methodType(FileDescriptor.class, DatagramChannel.class));
-    }
-
-    private static MethodHandle find(final String type, final String name, final Class<?>... parameters)
-    {
-        try
-        {
-            final Method method = Class.forName(type).getDeclaredMethod(name, parameters);
-            return Platform.IS_LINUX && method.trySetAccessible() ?
-                MethodHandles.lookup().unreflect(method) : null;
-        }
-        catch (final ReflectiveOperationException ignore)
-        {
-            return null;
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.ukehi.internal.aeron.socket;
 
-import java.lang.reflect.Field;
+import io.ukehi.internal.os.JdkInternals;
+import java.lang.invoke.VarHandle;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -9,7 +10,6 @@ import java.nio.ByteOrder;
 import java.nio.channels.DatagramChannel;
 import java.util.Arrays;
 import java.util.concurrent.ThreadLocalRandom;
-import org.agrona.UnsafeApi;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -24,8 +24,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  *   IPv4   family (2) | port (2) | address (4) | zeros (20)
  *   IPv6   family (2) | port (2) | flow (4) | address (16) | scope (4)
  * </pre>
- * A native call would need a flag of the JVM, and Agrona's access to fields needs none. A socket keeps the JDK's way
- * if the fields are missing, or if this class reads another address from the first datagram than the JDK.
+ * A socket keeps the JDK's way if the fields are missing, or if this class reads another address from the first
+ * datagram than the JDK.
  * <p>
  * Owned by the thread that reads the socket.
  */
@@ -43,10 +43,9 @@ final class SourceAddresses
 
     private static final String CHANNEL = "sun.nio.ch.DatagramChannelImpl";
     private static final String BUFFER = "sun.nio.ch.NativeSocketAddress";
-    private static final long MISSING = -1;
-    private static final long SOURCE_FIELD = offsetOf(CHANNEL, "sourceSockAddr", BUFFER);
-    private static final long LAST_FIELD = offsetOf(CHANNEL, "cachedSockAddr", BUFFER);
-    private static final long ADDRESS_FIELD = offsetOf(BUFFER, "address", "long");
+    private static final VarHandle SOURCE_FIELD = JdkInternals.field(CHANNEL, "sourceSockAddr", BUFFER);
+    private static final VarHandle LAST_FIELD = JdkInternals.field(CHANNEL, "cachedSockAddr", BUFFER);
+    private static final VarHandle ADDRESS_FIELD = JdkInternals.field(BUFFER, "address", "long");
 
     /** @param next another sender with the same hash; null if there is none. */
     private record Sender(byte[] bytes, InetSocketAddress address, Sender next)
@@ -87,17 +86,17 @@ final class SourceAddresses
 
     private void takeOver(final InetSocketAddress first)
     {
-        if (MISSING == SOURCE_FIELD || MISSING == LAST_FIELD || MISSING == ADDRESS_FIELD ||
+        if (null == SOURCE_FIELD || null == LAST_FIELD || null == ADDRESS_FIELD ||
             !CHANNEL.equals(channel.getClass().getName()))
         {
             return;
         }
         // The channel frees its buffers through references of its own, so it still frees each one once.
-        final Object last = UnsafeApi.getReference(channel, LAST_FIELD);
-        source.wrap(UnsafeApi.getLong(last, ADDRESS_FIELD), LENGTH);
+        final Object last = LAST_FIELD.get(channel);
+        source.wrap((long)ADDRESS_FIELD.get(last), LENGTH);
         if (first.equals(lookUp()))
         {
-            UnsafeApi.putReference(channel, SOURCE_FIELD, last);
+            SOURCE_FIELD.set(channel, last);
             standIn = first;
         }
     }
@@ -155,19 +154,6 @@ final class SourceAddresses
         catch (final UnknownHostException ex)
         {
             throw new IllegalStateException("an address has a wrong length", ex);
-        }
-    }
-
-    private static long offsetOf(final String owner, final String name, final String type)
-    {
-        try
-        {
-            final Field field = Class.forName(owner).getDeclaredField(name);
-            return type.equals(field.getType().getName()) ? UnsafeApi.objectFieldOffset(field) : MISSING;
-        }
-        catch (final ReflectiveOperationException ignore)
-        {
-            return MISSING;
         }
     }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** The tests' JVM gives access to the JDK's package. If a later JDK has no such method any more, these fail. */
+/** The tests' JVM has only Agrona's option. If a later JDK lacks the private methods, these fail. */
 @EnabledOnOs(OS.LINUX)
 class UdpOffloadTest
 {
