@@ -5,14 +5,14 @@
   Every block but that of Handover begins with the same fields. `checksum` is a CRC32C over the whole message, header
   and variable data included, without the four bytes of the checksum itself.
 
-  A client and a node must have the same version of this schema; raise it with every change. So that each can name the
-  other's version, these parts are frozen:
+  A client and a node must have the same version of this schema; raise it once in each release that changes a schema. So
+  that each can name the other's version, these parts are frozen:
   - the header, and the fields `checksum`, `groupId` and `clusterId`;
   - the template ids of Connect, ConnectReply, StatusRequest and StatusReply, and their fields up to `correlationId`;
   - all fields of Connect and StatusRequest, and that `responseChannel` follows their block. Only new fields may be appended.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
-                   package="io.ukehi.codecs.client" id="2" version="9"
+                   package="io.ukehi.codecs.client" id="2" version="10"
                    description="Messages between clients and nodes" byteOrder="littleEndian">
     <types>
         <composite name="messageHeader" description="Identifies the message and its schema">

@@ -7,12 +7,12 @@
   itself. In Append, RepairReply, SnapshotOffer and SnapshotChunk it ends with the block, because the data after the block
   has its own checksums.
 
-  All nodes must have the same version of this schema; raise it with every change. So that a node can name a peer of another
-  version, these parts are frozen: the header, the template id of Introduction, its first five fields, and that the sender's
+  All nodes must have the same version of this schema; raise it once in each release that changes a schema. So that a node can
+  name a peer of another version, these parts are frozen: the header, the template id of Introduction, its first five fields, and that the sender's
   address fills the rest of an Introduction after its block.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
-                   package="io.ukehi.codecs.peer" id="1" version="256"
+                   package="io.ukehi.codecs.peer" id="1" version="257"
                    description="Messages between the nodes of a cluster" byteOrder="littleEndian">
     <types>
         <composite name="messageHeader" description="Identifies the message and its schema">
@@ -113,6 +113,7 @@
         <field name="appliedIndex" id="15" type="Index" description="Last entry that the follower has applied"/>
         <field name="pace" id="16" type="int32" description="Entries that the follower can apply in a second; 0 while it cannot apply those that it lacks"/>
         <field name="kind" id="14" type="AckKind"/>
+        <field name="hasSubscribers" id="17" type="Flag" description="Whether clients follow the log at this member. The leader then tells it of each commit at once"/>
         <field name="identity" id="100" type="Identity"/>
         <field name="senderRunId" id="101" type="RunId"/>
     </sbe:message>

@@ -48,6 +48,8 @@ final class RaftState
     final DiskWatch disk;
     final Findings findings = new Findings();
     final Readiness readiness = new Readiness();
+    /** As {@link Raft#hasSubscribers}. */
+    boolean hasSubscribers;
     /** Correction of this node's wall clock, towards the median of all members. */
     long wallCorrectionNs;
     /** Bytes of chunks sent to all peers. */
@@ -210,6 +212,7 @@ final class RaftState
         message.conflictTerm = 0;
         message.appliedIndex = readiness.appliedIndex;
         message.pace = readiness.pace;
+        message.hasSubscribers = hasSubscribers;
         return message;
     }
 

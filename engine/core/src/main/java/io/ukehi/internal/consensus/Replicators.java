@@ -71,13 +71,18 @@ final class Replicators
         values = new long[after.length];
     }
 
-    /** Sends entries and snapshots within the windows. Returns work done. */
+    /** Sends entries and snapshots within the windows, and commits for which subscribers wait. Returns work done. */
     int doWork()
     {
         int workCount = 0;
         for (final Replicator replicator : replicators)
         {
             workCount += replicator.doWork();
+            if (replicator.awaitsCommit())
+            {
+                replicator.sendHeartbeat(heartbeatRound, false);
+                workCount++;
+            }
         }
         return workCount;
     }
@@ -142,7 +147,10 @@ final class Replicators
         }
     }
 
-    /** The next entry tells the commit index. If none follows soon, a heartbeat does. */
+    /**
+     * The next entry tells the commit index. If none follows soon, a heartbeat does. One at once would make the members
+     * compete with the reply and the next command, so only a peer with subscribers gets that.
+     */
     void tellCommitIndexSoon()
     {
         isCommitUntold = replicators.length > 0;

@@ -122,6 +122,8 @@ public final class Message
     /** The last entry that the sender has applied, and how many it can apply in a second. */
     public long appliedIndex;
     public int pace;
+    /** Whether clients follow the log at the sender of an acknowledgement. */
+    public boolean hasSubscribers;
     /** 1 or greater, used once by each process. */
     public long requestId;
     public long index;

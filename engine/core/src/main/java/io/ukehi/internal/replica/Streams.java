@@ -44,6 +44,7 @@ public final class Streams
     private long cycleNs;
     private int turn;
     private boolean isHeldUp;
+    private int logCount;
 
     /** @param pool lends the heap for long pieces. */
     public Streams(final StreamSink sink, final BufferPool pool)
@@ -63,6 +64,11 @@ public final class Streams
     int count()
     {
         return subscriptions.size();
+    }
+
+    public boolean hasLogSubscribers()
+    {
+        return logCount > 0;
     }
 
     /**
@@ -128,6 +134,7 @@ public final class Streams
                 subscription.isOfSession = subscription.source.isOfSession(buffer, offset, length);
                 removeIf(old -> subscription.isOfSession && old.isOfSession && old.clientId == clientId);
                 subscriptions.add(subscription);
+                logCount += SourceKind.LOG == kind ? 1 : 0;
             }
             else
             {
@@ -310,6 +317,7 @@ public final class Streams
     {
         final StreamSubscription removed = subscriptions.get(place);
         ArrayListUtil.fastUnorderedRemove(subscriptions, place);
+        logCount -= removed.source == sources.get(SourceKind.LOG) ? 1 : 0;
         removed.close();
         removed.source.onClosed(removed);
         if (removed.loan.isSlow())
