@@ -3,11 +3,15 @@ package io.ukehi.benchmarks;
 import io.ukehi.node.UkehiNode;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.jar.JarFile;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Runs the classes of a benchmark on the engine of another release, which the option {@code --beside} names. */
@@ -43,6 +47,34 @@ public final class OtherRelease
         }
         Stream.of(System.getProperty("java.class.path").split(File.pathSeparator)).map(Path::of).forEach(entries::add);
         return entries;
+    }
+
+    /**
+     * As {@link #classPath(Path)}, but one package of the engine stays ours, so that both releases get the same load.
+     *
+     * @param kept      a class of that package.
+     * @param directory gets a copy of the package.
+     */
+    public static String classPath(final Path engine, final Class<?> kept, final Path directory) throws IOException
+    {
+        final String name = kept.getPackageName().replace('.', '/');
+        final Path copy = Files.createDirectories(directory.resolve(name));
+        for (final Path entry : classPath(null).reversed().stream().filter(Files::exists).toList())
+        {
+            try (FileSystem jar = Files.isDirectory(entry) ? null : FileSystems.newFileSystem(entry))
+            {
+                final Path own = null == jar ? entry.resolve(name) : jar.getPath(name);
+                try (Stream<Path> files = Files.isDirectory(own) ? Files.list(own) : Stream.empty())
+                {
+                    for (final Path file : files.toList())
+                    {
+                        Files.copy(file, copy.resolve("" + file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+                    }
+                }
+            }
+        }
+        return Stream.concat(Stream.of(directory), classPath(engine).stream())
+            .map(Path::toString).collect(Collectors.joining(File.pathSeparator));
     }
 
     /** Whether a jar has a class of this name. */

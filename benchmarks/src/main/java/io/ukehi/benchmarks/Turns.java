@@ -44,16 +44,29 @@ public record Turns<R>(List<List<R>> sides)
     public static <R, E extends Exception> Turns<R> take(
         final int sideCount, final int rounds, final Measure<R, E> measure) throws E
     {
-        final List<List<R>> sides = Stream.<List<R>>generate(ArrayList::new).limit(sideCount).toList();
+        final Turns<R> turns = none(sideCount);
         for (int round = 0; round < rounds; round++)
         {
-            for (int i = 0; i < sideCount; i++)
-            {
-                final int side = (round + i) % sideCount;
-                sides.get(side).add(measure.of(side, round));
-            }
+            turns.takeRound(measure);
         }
-        return new Turns<>(sides);
+        return turns;
+    }
+
+    /** Sides that have had no turn yet. */
+    public static <R> Turns<R> none(final int sideCount)
+    {
+        return new Turns<>(Stream.<List<R>>generate(ArrayList::new).limit(sideCount).toList());
+    }
+
+    /** Adds one round as {@link #take} does. */
+    public <E extends Exception> void takeRound(final Measure<R, E> measure) throws E
+    {
+        final int round = sides.getFirst().size();
+        for (int i = 0; i < sides.size(); i++)
+        {
+            final int side = (round + i) % sides.size();
+            sides.get(side).add(measure.of(side, round));
+        }
     }
 
     /** The median of a figure of one side. */

@@ -15,11 +15,12 @@ import java.util.stream.Stream;
  * benchmarks set (github.com/aeron-io/benchmarks), and the lengths that were fastest in a search, as far as the
  * machine has CPUs and socket buffers for them.
  *
+ * @param members       of the cluster.
  * @param cpus          of the machine.
  * @param receiveLength the bytes of a socket's receive buffer that the kernel grants, up to {@link #SOCKET_LENGTH}.
  * @param sendLength    the same for the send buffer.
  */
-record AeronTuning(int cpus, int receiveLength, int sendLength)
+record AeronTuning(int members, int cpus, int receiveLength, int sendLength)
 {
     static final String TERM_LENGTH = "aeron.term.buffer.length";
     static final String MTU = "aeron.mtu.length";
@@ -42,9 +43,9 @@ record AeronTuning(int cpus, int receiveLength, int sendLength)
     /** Each driver has three threads instead of one. */
     private static final int DEDICATED_THREADS = 22;
 
-    static AeronTuning ofThisMachine() throws IOException
+    static AeronTuning ofThisMachine(final int members) throws IOException
     {
-        return new AeronTuning(Runtime.getRuntime().availableProcessors(),
+        return new AeronTuning(members, Runtime.getRuntime().availableProcessors(),
             granted(StandardSocketOptions.SO_RCVBUF), granted(StandardSocketOptions.SO_SNDBUF));
     }
 
@@ -111,10 +112,10 @@ record AeronTuning(int cpus, int receiveLength, int sendLength)
      * By default the leader sends its log as fast as the faster follower takes it. The other one then drops datagrams,
      * and never gets them again once it is more than five eighths of a term behind. So the log waits for both.
      */
-    private static void putFlowControl(final Map<String, String> properties)
+    private void putFlowControl(final Map<String, String> properties)
     {
         properties.put("aeron.multicast.flow.control.strategy", MinMulticastFlowControl.class.getName());
-        properties.put("aeron.flow.control.group.min.size", Integer.toString(Comparison.MEMBERS - 1));
+        properties.put("aeron.flow.control.group.min.size", Integer.toString(members - 1));
     }
 
     /** Threads spin only if each has a CPU, and one is left for the kernel and the compilers. */

@@ -1,19 +1,19 @@
 package io.ukehi.benchmarks.cluster;
 
 import io.ukehi.benchmarks.Turns;
-import io.ukehi.internal.cli.load.MachineFigures;
+import io.ukehi.benchmarks.cluster.Measurement.Entrant;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.CancellationException;
-import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 
 /**
- * Lets systems take turns with references, one pair at a time. The references stay throughout, because their timeouts
- * allow long pauses. A system has default timeouts, so it starts after them, and waits only for single turns.
+ * Lets one system after the other take turns with all references, in the same rounds. The references stay throughout,
+ * because their timeouts allow long pauses. A system has default timeouts, so it starts after them.
  */
 final class Pairings implements AutoCloseable
 {
@@ -21,41 +21,46 @@ final class Pairings implements AutoCloseable
 
     /** With fewer rounds, not even the lowest and the highest ratio enclose the median with 95 % confidence. */
     private static final int ROUNDS_FOR_INTERVAL = 6;
-    /** After the highest rate, the compilers and the disk may still have work, which would delay the commands. */
-    private static final int SETTLING_ROUNDS = 2;
 
     private final List<Side> references;
+    private final List<Rate> rates;
     private final int rounds;
     private final PrintStream out;
+    private final List<Measurement> measurements = new ArrayList<>();
     private final List<String> summary = new ArrayList<>();
 
-    Pairings(final List<Side> references, final int rounds, final PrintStream out)
+    /** @param references the Aeron Clusters, if any. A share of Aeron Cluster's rate refers to the first. */
+    Pairings(final List<Side> references, final List<Rate> rates, final int rounds, final PrintStream out)
     {
         this.references = references;
+        this.rates = rates;
         this.rounds = rounds;
         this.out = out;
     }
 
     /**
-     * Compares a system with each reference, and closes it. If a reference fails, all rounds of its pair are repeated,
-     * because a cluster that has lost a member is faster before anyone notices. A failure of the system is thrown.
+     * Compares a system with the others, and closes it. If a reference fails, all rounds are repeated, because a
+     * cluster that has lost a member is faster before anyone notices. A failure of the system is thrown.
+     *
+     * @param releases the system, and perhaps the same on another release.
      */
-    void compare(final Side system) throws IOException
+    void compare(final List<Side> releases) throws IOException
     {
-        int done = 0;
-        for (int restarts = 0; done < references.size(); restarts++)
+        final List<Side> sides = Stream.concat(releases.stream(), references.stream()).toList();
+        for (int restarts = 0; ; restarts++)
         {
-            try (system)
+            try
             {
-                for (final Side reference : references.subList(done, references.size()))
+                start(references, List.of());
+                // Neither may be paused for as long as the other takes to start.
+                for (final Side release : releases)
                 {
-                    reference.start();
+                    release.launch();
                 }
-                system.start();
-                for (; done < references.size(); done++)
-                {
-                    compare(List.of(system, references.get(done)));
-                }
+                start(releases, releases);
+                references.forEach(reference -> reference.keepAlive(releases));
+                measure(sides);
+                return;
             }
             catch (final IllegalStateException ex)
             {
@@ -64,72 +69,96 @@ final class Pairings implements AutoCloseable
                 {
                     throw ex;
                 }
-                out.println("  " + ex.getMessage() + ". It starts anew, and the rounds of its pair begin again.");
+                out.println("  " + ex.getMessage() + ". It starts anew, and the rounds begin again.");
+            }
+            finally
+            {
+                CloseHelper.closeAll(releases);
             }
         }
     }
 
-    private void compare(final List<Side> sides) throws IOException
+    private void start(final List<Side> sides, final List<Side> keptAlive) throws IOException
     {
-        // The reference has rested for long, so its first turn does not count.
-        sides.getLast().takeTurn();
-        final Turns<Side.Turn> turns = Turns.take(sides.size(), rounds, (side, round) -> sides.get(side).takeTurn());
-        printMedians(sides, turns, true);
-        final List<String> lines = new ArrayList<>(List.of(ratio(sides, turns, "ratio", Side.Turn::perSecond, "/s")));
-        if (sides.getFirst().perSecond() > 0)
+        for (final Side side : sides)
         {
-            final Turns.Measure<Side.Turn, IOException> atRate = (side, round) -> sides.get(side).takeTurnAtRate();
-            Turns.take(sides.size(), SETTLING_ROUNDS, atRate);
-            final Turns<Side.Turn> paced = Turns.take(sides.size(), rounds, atRate);
-            printMedians(sides, paced, false);
-            lines.add(ratio(sides, paced, "p99 ratio", Side.Turn::p99Us, " us p99"));
-        }
-        summary.addAll(lines);
-    }
-
-    private void printMedians(final List<Side> sides, final Turns<Side.Turn> turns, final boolean isClosedLoop)
-    {
-        out.printf("%n  %-36s %9s %11s %10s %10s %8s %6s %8s%n", "medians of " + rounds,
-            isClosedLoop ? "in flight" : "due/s", "replies/s", "p50 us", "p99 us", "cpu ns", "jit %", "stall %");
-        boolean isSpoilt = false;
-        for (int i = 0; i < sides.size(); i++)
-        {
-            final Side side = sides.get(i);
-            final double stillShare = turns.median(i, Side.Turn::stillShare);
-            isSpoilt |= stillShare >= MachineFigures.SPOILING_SHARE;
-            out.printf(Locale.ROOT, "  %-36s %,9d %,11.0f %,10.0f %,10.0f %,8.0f %6.1f %9s%n",
-                side.title(), isClosedLoop ? side.inFlight() : side.perSecond(), turns.median(i, Side.Turn::perSecond),
-                turns.median(i, Side.Turn::p50Us), turns.median(i, Side.Turn::p99Us),
-                turns.median(i, Side.Turn::cpuNs), 100 * turns.median(i, Side.Turn::compilerShare),
-                MachineFigures.stillText(stillShare));
-        }
-        if (isSpoilt)
-        {
-            out.println("  " + MachineFigures.SPOILT_NOTE);
+            side.keepAlive(keptAlive);
+            side.start(rates, references.isEmpty() ? side : references.getFirst());
         }
     }
 
-    /** Prints the ratio of a figure, and returns its line in the summary. */
-    private String ratio(
-        final List<Side> sides,
-        final Turns<Side.Turn> turns,
-        final String name,
-        final ToDoubleFunction<Side.Turn> figure,
-        final String unit)
+    private void measure(final List<Side> sides) throws IOException
     {
-        final Turns.Ratio ratio = turns.ratio(0, 1, figure);
-        final String text = String.format(Locale.ROOT, "%.2f (%s: %.2f to %.2f)", ratio.median(),
-            rounds < ROUNDS_FOR_INTERVAL ? "all rounds" : "95 % interval", ratio.low(), ratio.high());
-        out.println("  " + name + " of " + sides.getFirst().title() + " to " + sides.getLast().title() + ": " + text);
-        return String.format(Locale.ROOT, "  %-14s %,11.0f%-7s  %-36s %,11.0f%-7s  %s",
-            sides.getFirst().title(), turns.median(0, figure), unit,
-            sides.getLast().title(), turns.median(1, figure), unit, text);
+        final List<Entrant> closed = sides.stream().map(side -> new Entrant(side, side.bestPace())).toList();
+        final Measurement highest = new Measurement(null, closed, takeTurns(List.of(closed)).getFirst());
+        highest.table().forEach(out::println);
+        final List<List<Entrant>> loads = rates.stream().map(rate -> entrants(rate, highest)).toList();
+        final List<Turns<Side.Turn>> turns = takeTurns(loads);
+        measurements.add(highest);
+        summary.addAll(highest.summary(null));
+        Measurement base = null;
+        for (int i = 0; i < rates.size(); i++)
+        {
+            final Measurement atRate = new Measurement(rates.get(i), loads.get(i), turns.get(i));
+            atRate.table().forEach(out::println);
+            measurements.add(atRate);
+            summary.addAll(atRate.summary(base));
+            base = null == base && atRate.rate().isOpenLoop() ? atRate : base;
+        }
     }
 
-    /** A line for each pair so far with both rates and their ratio, and one with the p99 if there is a fixed rate. */
+    private List<Entrant> entrants(final Rate rate, final Measurement highest)
+    {
+        final int count = highest.entrants().size();
+        final double ofAeron =
+            references.isEmpty() ? 0 : highest.turns().median(count - references.size(), Side.Turn::perSecond);
+        return IntStream.range(0, count).boxed().flatMap(i ->
+        {
+            final Side side = highest.entrants().get(i).side();
+            return side.paces(rate, highest.turns().median(i, Side.Turn::perSecond), ofAeron)
+                .map(pace -> new Entrant(side, pace));
+        }).toList();
+    }
+
+    /** Each round has all loads, so that the latencies of one side at two rates can be compared too. */
+    private List<Turns<Side.Turn>> takeTurns(final List<List<Entrant>> loads) throws IOException
+    {
+        // A side has rested for long, or has had its highest rate and left work for the compilers and the disk.
+        for (final Entrant entrant : loads.isEmpty() ? List.<Entrant>of() : loads.getFirst())
+        {
+            entrant.side().takeTurn(entrant.pace());
+        }
+        final List<Turns<Side.Turn>> turns =
+            loads.stream().map(entrants -> Turns.<Side.Turn>none(entrants.size())).toList();
+        for (int round = 0; round < rounds; round++)
+        {
+            for (int i = 0; i < loads.size(); i++)
+            {
+                final List<Entrant> entrants = loads.get(i);
+                turns.get(i).takeRound((side, ignore) -> entrants.get(side).side().takeTurn(entrants.get(side).pace()));
+            }
+        }
+        return turns;
+    }
+
+    /** Of all systems so far. */
+    List<Measurement> measurements()
+    {
+        return measurements;
+    }
+
+    /** The figures and ratios of all systems so far, and what their marks mean. */
     List<String> summary()
     {
-        return summary;
+        final List<String> lines = new ArrayList<>(List.of(("%nSummary. Latencies are p50 / p99 / p99.9. A ratio " +
+            "divides the system's figure by that of the side in its line.%nIt is the median of %d rounds, with %s.")
+            .formatted(rounds, rounds < ROUNDS_FOR_INTERVAL ? "the lowest and the highest" : "its 95 % interval")));
+        lines.addAll(summary);
+        lines.add("");
+        measurements.stream()
+            .flatMap(one -> IntStream.range(0, one.entrants().size()).mapToObj(one::flaws).flatMap(List::stream))
+            .distinct().sorted().forEach(flaw -> lines.add(flaw.explanation()));
+        return lines;
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.ukehi.benchmarks.cluster;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
+import io.ukehi.internal.cli.load.EchoClient;
 import io.ukehi.internal.cli.load.LoadGenerator;
 import io.ukehi.internal.cli.load.LoadObserver;
 import io.ukehi.internal.cli.load.LoadResult;
@@ -22,7 +23,7 @@ import org.agrona.concurrent.IdleStrategy;
  * {@link Side.Turn}.
  * <p>
  * The arguments are the system, the number of this process, the number of its {@link ManyClients} or 0 for the system's
- * single client, and the settings.
+ * single client, the bytes of a command, and the settings.
  */
 final class SideMain
 {
@@ -49,7 +50,8 @@ final class SideMain
         NodeLogs.showOnlyProblems();
         final EchoSystem system = Systems.compared(args[0]);
         final int clientCount = Integer.parseInt(args[2]);
-        final ClusterSettings settings = ClusterSettings.parse(List.of(args).subList(3, args.length));
+        final int length = Integer.parseInt(args[3]);
+        final ClusterSettings settings = ClusterSettings.parse(List.of(args).subList(4, args.length));
         if ("0".equals(args[1]))
         {
             try (EchoCluster cluster = EchoCluster.launchOrRetry(system, settings, true))
@@ -61,19 +63,20 @@ final class SideMain
                     System.out.printf(Locale.ROOT, "%d clients have connected one after the other in %,d ms%n",
                         clientCount, NANOSECONDS.toMillis(System.nanoTime() - startNs));
                 }
-                serve(cluster, settings, () -> system.deleteOldLog(settings));
+                serve(cluster, settings, length, () -> system.deleteOldLog(settings));
             }
         }
         else
         {
             final EchoCluster cluster = EchoCluster.join(system, settings, clientCount);
-            serve(cluster, settings, () -> {});
+            serve(cluster, settings, length, () -> {});
             cluster.closeClient();
         }
         System.exit(0);
     }
 
-    private static void serve(final EchoCluster cluster, final ClusterSettings settings, final Step beforeLoad)
+    private static void serve(
+        final EchoCluster cluster, final ClusterSettings settings, final int length, final Step beforeLoad)
         throws IOException
     {
         final BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII));
@@ -83,27 +86,28 @@ final class SideMain
             beforeLoad.run();
             cluster.awaitLeader();
             final long term = cluster.term();
-            final LoadResult result = load(cluster, settings, line.split(" "));
+            final LoadResult result = load(cluster, settings, length, line.split(" "));
             cluster.checkRunning();
-            System.out.printf(Locale.ROOT, "%s%f %f %f %f %f %f %b%n", ANSWER, result.perSecond(),
-                result.micros(50), result.micros(99), result.cpuNsPerCommand(), result.machine().compilerShare(),
-                result.machine().stillShare(),
-                term == cluster.term() && 0 == result.unanswered() && result.perSecond() > 0);
+            System.out.printf(Locale.ROOT, "%s%f %f %f %f %f %f %f %b %b%n", ANSWER, result.perSecond(),
+                result.micros(50), result.micros(99), result.micros(99.9), result.cpuNsPerCommand(),
+                result.machine().compilerShare(), result.machine().stillShare(), term == cluster.term(),
+                0 == result.unanswered() && result.perSecond() > 0);
         }
     }
 
-    private static LoadResult load(final EchoCluster cluster, final ClusterSettings settings, final String[] words)
+    private static LoadResult load(
+        final EchoCluster cluster, final ClusterSettings settings, final int length, final String[] words)
     {
         final int perSecond = Integer.parseInt(words[1]);
         final long leadInNs = MILLISECONDS.toNanos(Long.parseLong(words[2]));
         final long measuredNs = MILLISECONDS.toNanos(Long.parseLong(words[3]));
+        final EchoClient client = Boolean.parseBoolean(words[4]) ? new PacedClient(cluster, System::nanoTime) : cluster;
         // At a rate the next command is due before a thread could wake up.
         final IdleStrategy idle = perSecond > 0 ? settings.newIdleStrategy() : cluster.idleStrategy();
         try (MachineWatch machine =
             new MachineWatch(WarmUp.fixed(leadInNs), cluster.processes(), settings.directories()))
         {
-            final LoadGenerator load =
-                new LoadGenerator(cluster, Comparison.LENGTH, idle, LoadObserver.NONE).watchedBy(machine);
+            final LoadGenerator load = new LoadGenerator(client, length, idle, LoadObserver.NONE).watchedBy(machine);
             return perSecond > 0 ? load.openLoop(perSecond, leadInNs, measuredNs) :
                 load.closedLoop(Integer.parseInt(words[0]), leadInNs, measuredNs);
         }

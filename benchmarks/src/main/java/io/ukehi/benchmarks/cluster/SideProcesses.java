@@ -22,6 +22,17 @@ import org.agrona.CloseHelper;
  */
 final class SideProcesses implements Side.Load
 {
+    /**
+     * How the processes of a side run.
+     *
+     * @param flags    all JVM flags of the clients and the members.
+     * @param length   the bytes of a command.
+     * @param isPinned whether each process gets a CPU of its own.
+     */
+    record Setup(List<String> flags, String classPath, int length, boolean isPinned)
+    {
+    }
+
     private static final long EXIT_S = 15;
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -29,23 +40,22 @@ final class SideProcesses implements Side.Load
     private final StopSignal stop;
     private final ClusterSettings settings;
     private final Callers callers;
-    private final List<String> flags;
+    private final Setup setup;
     private final List<Process> clients = new ArrayList<>();
     /** Empty until the cluster has started. */
     private List<ProcessHandle> processes = List.of();
 
-    /** @param flags all JVM flags of the clients and the members. */
     SideProcesses(
         final String title,
         final ClusterSettings settings,
         final Callers callers,
-        final List<String> flags,
+        final Setup setup,
         final StopSignal stop) throws IOException
     {
         this.title = title;
         this.settings = settings;
         this.callers = callers;
-        this.flags = flags;
+        this.setup = setup;
         this.stop = stop;
         startClient();
     }
@@ -53,11 +63,11 @@ final class SideProcesses implements Side.Load
     private void startClient() throws IOException
     {
         final int number = clients.size();
-        final ProcessBuilder builder = Jvm.with(flags.toArray(String[]::new))
+        final ProcessBuilder builder = Jvm.with(setup.flags().toArray(String[]::new)).classPath(setup.classPath())
             .flags("-XX:-AlwaysPreTouch", "-D" + Drivers.DEFAULTS + "=true")
             .flags("-Dukehi.cluster.id=" + settings.basePort(), "-Dukehi.client.cluster.id=" + settings.basePort())
             .program(SideMain.class, title, number,
-            1 == callers.clients() ? 0 : callers.shareOf(callers.clients(), number));
+            1 == callers.clients() ? 0 : callers.shareOf(callers.clients(), number), setup.length());
         builder.command().addAll(settings.forClients(number).toArguments());
         // These would bring back the flags that are meant for another side.
         builder.environment().keySet().removeAll(List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"));
@@ -76,6 +86,10 @@ final class SideProcesses implements Side.Load
                 readAnswer(clients.getLast());
             }
             processes = allProcesses();
+            if (setup.isPinned())
+            {
+                pin();
+            }
         }
         signal("-CONT");
         for (int i = 0; i < clients.size(); i++)
@@ -83,18 +97,30 @@ final class SideProcesses implements Side.Load
             // A PrintStream does not throw if the client has ended, and the missing answer then tells so.
             new PrintStream(clients.get(i).getOutputStream(), true, StandardCharsets.US_ASCII).println(
                 callers.shareOf(pace.inFlight(), i) + " " + callers.shareOf(pace.perSecond(), i) + " " + leadInMs +
-                " " + measuredMs);
+                " " + measuredMs + " " + pace.isPaced());
         }
         Side.Turn all = null;
         for (final Process client : clients)
         {
             final String[] words = readAnswer(client).split(" ");
             final Side.Turn turn = new Side.Turn(parseDouble(words[0]), parseDouble(words[1]), parseDouble(words[2]),
-                parseDouble(words[3]), parseDouble(words[4]), parseDouble(words[5]), Boolean.parseBoolean(words[6]));
+                parseDouble(words[3]), parseDouble(words[4]), parseDouble(words[5]), parseDouble(words[6]),
+                Boolean.parseBoolean(words[7]), Boolean.parseBoolean(words[8]));
             all = null == all ? turn : all.plus(turn);
         }
         signal("-STOP");
         return all;
+    }
+
+    /** Only after the start, because a JVM that sees one CPU chooses another collector. */
+    private void pin() throws IOException
+    {
+        // No thread begins or ends meanwhile.
+        signal("-STOP");
+        for (int cpu = 0; cpu < processes.size(); cpu++)
+        {
+            execute(new ProcessBuilder("taskset", "-a", "-p", "-c", "" + cpu, "" + processes.get(cpu).pid()));
+        }
     }
 
     private List<ProcessHandle> allProcesses()
@@ -133,9 +159,14 @@ final class SideProcesses implements Side.Load
     {
         final ProcessBuilder kill = new ProcessBuilder("kill", name);
         processes.stream().filter(ProcessHandle::isAlive).forEach(process -> kill.command().add("" + process.pid()));
-        if (0 != kill.start().onExit().join().exitValue())
+        execute(kill);
+    }
+
+    private void execute(final ProcessBuilder program) throws IOException
+    {
+        if (0 != program.redirectOutput(ProcessBuilder.Redirect.DISCARD).start().onExit().join().exitValue())
         {
-            throw new IllegalStateException("kill " + name + " has failed for the processes of " + title);
+            throw new IllegalStateException(String.join(" ", program.command()) + " has failed for " + title);
         }
     }
 

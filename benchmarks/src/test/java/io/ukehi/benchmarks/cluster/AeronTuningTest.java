@@ -23,7 +23,7 @@ class AeronTuningTest
     @Test
     void shouldNarrowTheWindowWhenTheKernelLimitsTheBuffer()
     {
-        final AeronTuning tuning = new AeronTuning(2, 212_992, SOCKET_LENGTH);
+        final AeronTuning tuning = new AeronTuning(3, 2, 212_992, SOCKET_LENGTH);
 
         assertTrue(tuning.isLimitedByKernel());
         assertTrue(tuning.flags(8192, List.of()).contains("-Daeron.rcv.initial.window.length=212992"));
@@ -47,6 +47,6 @@ class AeronTuningTest
 
     private static List<String> flags(final int cpus, final String... chosen)
     {
-        return new AeronTuning(cpus, SOCKET_LENGTH, SOCKET_LENGTH).flags(1408, List.of(chosen));
+        return new AeronTuning(3, cpus, SOCKET_LENGTH, SOCKET_LENGTH).flags(1408, List.of(chosen));
     }
 }

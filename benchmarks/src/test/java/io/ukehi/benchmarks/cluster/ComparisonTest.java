@@ -35,7 +35,10 @@ class ComparisonTest
     {
         for (final String option : List.of("--rounds=0", "--outstanding=0", "--outstanding=65537", "--warmup=31m",
             "--systems=none", "--systems=ukehi-one-thread", "--aeron=4k", "--aeron=8k,8k", "--port=65400",
-            "--rate=-1", "--systems=ukehi-book --aeron=packed", "--systems=ukehi,ukehi-book --aeron=8k",
+            "--rate=-1", "--rate=101%", "--rate=50%aeron --aeron=none", "--aeron=none,8k", "--length=1024",
+            "--systems=ukehi --length=7", "--systems=ukehi --members=4", "--beside=missing.jar",
+            "--systems=ukehi --clients=2 --client-processes=2 --rate=one",
+            "--systems=ukehi-book --aeron=packed", "--systems=ukehi,ukehi-book --aeron=8k",
             "--clients=0", "--clients=2", "--systems=ukehi --clients=2 --client-processes=3",
             "--systems=ukehi --clients=2 --outstanding=3", "--systems=ukehi --clients=2 --aeron=packed"))
         {
@@ -45,11 +48,26 @@ class ComparisonTest
     }
 
     @Test
-    void shouldLeaveOutThePackedAeronClusterOnlyForTheBook()
+    void shouldLeaveOutThePackedAeronClusterOnlyForTheBook() throws IOException
     {
         assertEquals(List.of("64k", "8k", "1408", "packed"), CommandLine.populateCommand(new Comparison()).check());
         assertEquals(List.of("64k", "8k", "1408"),
             CommandLine.populateCommand(new Comparison(), "--systems=ukehi-book").check());
+    }
+
+    @Test
+    void shouldStartNoFurtherClusterForThePacedApplication() throws IOException
+    {
+        assertEquals(List.of("64k"), CommandLine.populateCommand(new Comparison(), "--aeron=64k,paced").check());
+        assertEquals(List.of(), CommandLine.populateCommand(new Comparison(), "--aeron=none").check());
+    }
+
+    @Test
+    void shouldGiveUkehiNoneOfTheLaunchersCollectorAndCompilerFlags()
+    {
+        assertEquals(List.of("-Xmx1024m", "-Dukehi.warm.up=false", "-XX:+UseZGC"),
+            Comparison.embedderFlags(List.of("--add-opens=a/b=c", "-XX:CompileCommand=quiet", "-XX:+UseParallelGC",
+            "-Xms1024m", "-Xmx1024m", "-Dukehi.warm.up=false", "-XX:+UseZGC"), "-Daeron.x=1 -XX:+UseZGC"));
     }
 
     @Test
@@ -105,9 +123,9 @@ class ComparisonTest
         final String text = Files.readString(output);
         assertEquals(0, bench.exitValue(), text);
         assertTrue(text.contains(OVERRIDE), text);
-        assertEquals(8, text.lines().filter(line -> line.contains("ratio of")).count(), text);
-        assertTrue(text.contains("ratio of ukehi to aeron-cluster with MTU 1408: "), text);
-        assertTrue(text.contains("ratio of floor to aeron-cluster-packed with MTU 65504: "), text);
+        assertEquals(8, text.lines().filter(line -> line.matches("  aeron-cluster.*/s  rate .*")).count(), text);
+        assertTrue(text.contains("floor, highest rate"), text);
+        assertTrue(text.contains("aeron-cluster-packed with MTU 65504"), text);
         assertEquals(23, paused.size(), "six clients and their members, of which one is embedded");
         assertEquals(List.of(), paused.stream().filter(ProcessHandle::isAlive).toList());
         assertFalse(Files.exists(directory.resolve("logs")));
@@ -121,7 +139,7 @@ class ComparisonTest
     {
         final Path output = directory.resolve("output");
         final Process bench = Jvm.brief(OVERRIDE).program(ClusterBenchmark.class, "compare",
-            "--systems=ukehi-book", "--aeron=1408", "--outstanding=64", "--rate=1000", "--rounds=1", "--warmup=0",
+            "--systems=ukehi-book", "--aeron=paced", "--outstanding=64", "--rate=50%aeron", "--rounds=1", "--warmup=0",
             "--port", PORT, "--directory", directory.resolve("logs"))
             .redirectErrorStream(true).redirectOutput(output.toFile()).start();
         try
@@ -135,8 +153,8 @@ class ComparisonTest
         }
 
         final String text = Files.readString(output);
-        assertTrue(text.contains("  ratio of ukehi-book to aeron-cluster-book with MTU 1408: "), text);
-        assertTrue(text.contains("  p99 ratio of ukehi-book to aeron-cluster-book with MTU 1408: "), text);
+        assertEquals(1, text.lines().filter(line -> line.matches("  aeron-cluster-book.*/s  rate .*")).count(), text);
+        assertEquals(2, text.lines().filter(line -> line.matches("  aeron-cluster-book.* us  p50 .*")).count(), text);
     }
 
     private Path archive(final int memberId, final String... names) throws IOException
