@@ -5,6 +5,7 @@ import io.aeron.cluster.client.AeronCluster;
 import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.ukehi.bridge.ClusterGateway;
 import io.ukehi.bridge.ServiceBridge;
+import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.cli.load.EchoClient;
 import io.ukehi.internal.cli.load.EchoListener;
@@ -12,9 +13,11 @@ import io.ukehi.internal.cli.load.LoadClient;
 import io.ukehi.internal.client.link.Member;
 import io.ukehi.node.UkehiNode;
 import io.ukehi.raft.AdminOutcome;
+import io.ukehi.statemachine.ClientIdentity.Role;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
@@ -72,7 +75,7 @@ public final class BridgedSystem implements EchoSystem
     @Override
     public void deleteOldLog(final ClusterSettings settings)
     {
-        try (UkehiClient operator = UkehiClient.connect(LoadClient.configure(UkehiSystem.clientContext(settings))))
+        try (UkehiClient operator = UkehiClient.connect(LoadClient.configure(adminContext(settings))))
         {
             // A member that refuses keeps its log this time.
             final long[] indexes = new long[1 + settings.nodes()];
@@ -94,10 +97,16 @@ public final class BridgedSystem implements EchoSystem
         }
     }
 
+    private ClientContext adminContext(final ClusterSettings settings)
+    {
+        return UkehiSystem.clientContext(settings)
+            .securityDirectoryName(ukehi.certificate(settings, "admin", Role.ADMIN));
+    }
+
     @Override
     public EchoClient connect(final ClusterSettings settings)
     {
-        if (DIRECT.equals(title()))
+        if (ukehi.is(DIRECT))
         {
             return ukehi.connect(settings);
         }
@@ -108,10 +117,10 @@ public final class BridgedSystem implements EchoSystem
         final String endpoint = "localhost:" + settings.port(1, INGRESS_PORT);
         final ClusterGateway gateway = ClusterGateway.launch(
             new ConsensusModule.Context().ingressChannel("aeron:udp?term-length=8m|endpoint=" + endpoint),
-            UkehiSystem.clientContext(settings));
+            adminContext(settings));
         try
         {
-            return new Client(settings, gateway, new AeronClusterSystem.Client(
+            return new Client(() -> adminContext(settings), gateway, new AeronClusterSystem.Client(
                 new Drivers.Connection(settings, 0, false),
                 new AeronCluster.Context().idleStrategy(settings.newIdleStrategy())
                 .ingressChannel("aeron:udp?term-length=8m").ingressEndpoints("0=" + endpoint)
@@ -124,7 +133,8 @@ public final class BridgedSystem implements EchoSystem
         }
     }
 
-    private record Client(ClusterSettings settings, ClusterGateway gateway, EchoClient client) implements EchoClient
+    private record Client(Supplier<ClientContext> context, ClusterGateway gateway, EchoClient client)
+        implements EchoClient
     {
         @Override
         public boolean offer(final DirectBuffer buffer, final int offset, final int length)
@@ -148,7 +158,7 @@ public final class BridgedSystem implements EchoSystem
         @Override
         public int leaderId()
         {
-            try (UkehiClient asking = UkehiClient.connect(UkehiSystem.clientContext(settings)))
+            try (UkehiClient asking = UkehiClient.connect(context.get()))
             {
                 return asking.leaderId();
             }

@@ -41,6 +41,11 @@ abstract class CallbackClient implements EchoClient
         return true;
     }
 
+    int inFlight()
+    {
+        return inFlight;
+    }
+
     /** Any thread. */
     void onEnd(final long stampNs, final boolean isCommitted)
     {

@@ -12,6 +12,7 @@ import io.ukehi.internal.cli.trial.ScratchDirectory;
 import io.ukehi.log.Durability;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,8 +63,10 @@ final class Comparison implements Callable<Integer>
 
     @Option(names = "--systems", split = ",",
         defaultValue = "ukehi," + UkehiSystem.IPC + "," + EmbeddedSystem.TITLE + "," + FloorSystem.TITLE,
-        description = "The systems that take turns with Aeron Cluster. " + BookSystem.TITLE + " stands alone: " +
-            "with it, both sides run an order book instead of the echo.")
+        description = "The systems that take turns with Aeron Cluster. The ways in are ukehi, and ukehi-WAY for ipc, " +
+            "async, typed, relay, gateway, embedded, reads and subscriber. Each has security if its name ends with " +
+            UkehiSystem.SECURE_SUFFIX + ". " + BookSystem.TITLE + " stands alone: with it, all sides run an order " +
+            "book instead of the echo.")
     private List<String> systems;
 
     @Option(names = "--aeron", split = ",", paramLabel = "KIND",
@@ -83,6 +86,9 @@ final class Comparison implements Callable<Integer>
             "side's own highest rate, such as 25%%; a share of that of the first Aeron Cluster, such as 50%%aeron; " +
             "or \"one\" for one command in flight.")
     private List<String> rateTexts;
+
+    @Option(names = "--chart", paramLabel = "FILE", description = "Draws the latency by rate into this file, as SVG.")
+    private Path chart;
 
     @Option(names = "--length", defaultValue = "" + LENGTH, description = "The bytes of a command of the echo.")
     private int length;
@@ -144,6 +150,11 @@ final class Comparison implements Callable<Integer>
                 pairings.compare(releases(system, own, scratch, stop));
             }
             pairings.summary().forEach(System.out::println);
+            if (null != chart)
+            {
+                Files.writeString(
+                    chart, new RateChart(pairings.measurements()).draw("Latency by rate. " + job(tuning)));
+            }
             return 0;
         }
         catch (final IllegalStateException ex)
@@ -180,6 +191,7 @@ final class Comparison implements Callable<Integer>
         }
         checkClients();
         checkCluster();
+        checkChart();
         if (rounds < 1 || warmUpS > MAX_WARM_UP_S)
         {
             throw new IllegalArgumentException(
@@ -245,6 +257,17 @@ final class Comparison implements Callable<Integer>
         OtherRelease.classPath(otherEngine);
     }
 
+    private void checkChart()
+    {
+        if (null != chart && (rates().stream().noneMatch(Rate::isOpenLoop) || Files.isDirectory(chart) ||
+            !Files.isWritable(chart.toAbsolutePath().getParent()) ||
+            chart.toAbsolutePath().normalize().startsWith(directory.toAbsolutePath().normalize())))
+        {
+            throw new IllegalArgumentException(
+                "--chart needs a fixed --rate, and a file in a writable directory other than --directory");
+        }
+    }
+
     private List<Rate> rates()
     {
         return null == rateTexts ? List.of() : rateTexts.stream().map(Rate::parse).toList();
@@ -282,13 +305,19 @@ final class Comparison implements Callable<Integer>
         return systems.contains(BookSystem.TITLE);
     }
 
+    private String job(final AeronTuning tuning)
+    {
+        return "Clusters of %d %s and sync them, on %d CPUs with JDK %d.".formatted(members,
+            isBook() ? "match orders" : "echo commands of " + length + " bytes", tuning.cpus(),
+            Runtime.version().feature());
+    }
+
     private void printSettings(final AeronTuning tuning, final List<String> own, final List<List<String>> tuned)
     {
-        System.out.printf(Locale.ROOT, "Clusters of %d %s, on %d CPUs with JDK %s.%n" +
-            "Ukehi has its defaults, with the durability BATCH and datagrams of %,d bytes. Its %s " +
-            "fragmentLimit(256).%nIts JVMs have the default collector, the flag that Agrona needs, and these:%n",
-            members, isBook() ? "run an order book" : "echo commands of " + length + " bytes", tuning.cpus(),
-            Runtime.version(), MTU_LENGTH_DEFAULT,
+        System.out.printf(Locale.ROOT, "%s%nUkehi has its defaults, with the durability BATCH and datagrams of " +
+            "%,d bytes. Its %s fragmentLimit(256).%nIts JVMs have the default collector, " +
+            "the flag that Agrona needs, and these:%n",
+            job(tuning), MTU_LENGTH_DEFAULT,
             1 == clients ? "polled client has useDriverInvoker(true) and" : clients + " clients have");
         own.forEach(flag -> System.out.println("  " + flag));
         if (null != otherEngine)

@@ -8,27 +8,14 @@ import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
-import org.agrona.concurrent.SleepingIdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/**
- * A program that embeds the leader, and calls {@link UkehiNode#offer} on a thread of its own. No reply wakes that
- * thread, so this system shows the highest rate, but not the lowest latency.
- */
-final class EmbeddedSystem implements EchoSystem
+/** A program that embeds the leader, and calls {@link UkehiNode#offer} on a thread of its own. */
+record EmbeddedSystem(String title) implements EchoSystem
 {
     static final String TITLE = "ukehi-embedded";
-
-    private final UkehiSystem members = new UkehiSystem(TITLE, Threading.NODE_THREAD);
-
-    @Override
-    public String title()
-    {
-        return TITLE;
-    }
 
     @Override
     public boolean embedsFirstMember()
@@ -39,13 +26,13 @@ final class EmbeddedSystem implements EchoSystem
     @Override
     public Member launchMember(final ClusterSettings settings, final int memberId)
     {
-        return members.launchMember(settings, memberId);
+        return new UkehiSystem(title, threading()).launchMember(settings, memberId);
     }
 
     @Override
     public EchoClient connect(final ClusterSettings settings)
     {
-        return new Program(members.memberContext(settings, 1).leaderPriority(1));
+        return new Program(new UkehiSystem(title, threading()).memberContext(settings, 1).leaderPriority(1));
     }
 
     /** The node's thread hands the stamps of the replies to the load's thread through a ring. */
@@ -53,7 +40,6 @@ final class EmbeddedSystem implements EchoSystem
     {
         private static final int CAPACITY = Comparison.MAX_IN_FLIGHT;
         private static final long LOST = Long.MIN_VALUE;
-        private static final long SLEEP_NS = TimeUnit.MICROSECONDS.toNanos(100);
         /** The padding keeps the count of the node's thread out of the cache lines that the load's thread writes. */
         private static final int COUNT_OFFSET = 128;
 
@@ -109,7 +95,7 @@ final class EmbeddedSystem implements EchoSystem
         @Override
         public IdleStrategy idleStrategy()
         {
-            return new SleepingIdleStrategy(SLEEP_NS);
+            return new HandOverIdle(() -> offeredCount - polledCount);
         }
 
         @Override

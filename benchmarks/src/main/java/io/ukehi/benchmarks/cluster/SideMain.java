@@ -101,14 +101,17 @@ final class SideMain
         final int perSecond = Integer.parseInt(words[1]);
         final long leadInNs = MILLISECONDS.toNanos(Long.parseLong(words[2]));
         final long measuredNs = MILLISECONDS.toNanos(Long.parseLong(words[3]));
-        final EchoClient client = Boolean.parseBoolean(words[4]) ? new PacedClient(cluster, System::nanoTime) : cluster;
-        // At a rate the next command is due before a thread could wake up.
+        final boolean isPaced = Boolean.parseBoolean(words[4]);
+        final EchoClient client = isPaced ? new PacedClient(cluster, System::nanoTime) : cluster;
+        // At most rates the next command is due before a thread could wake up.
         final IdleStrategy idle = perSecond > 0 ? settings.newIdleStrategy() : cluster.idleStrategy();
-        try (MachineWatch machine =
-            new MachineWatch(WarmUp.fixed(leadInNs), cluster.processes(), settings.directories()))
+        // A relay counts as the members do.
+        final List<ProcessHandle> others = ProcessHandle.current().descendants().toList();
+        try (MachineWatch machine = new MachineWatch(WarmUp.fixed(leadInNs), others, settings.directories()))
         {
             final LoadGenerator load = new LoadGenerator(client, length, idle, LoadObserver.NONE).watchedBy(machine);
-            return perSecond > 0 ? load.openLoop(perSecond, leadInNs, measuredNs) :
+            return perSecond > 0 ?
+                load.sleepingWith(cluster.idleStrategy()).openLoop(perSecond, leadInNs, measuredNs) :
                 load.closedLoop(Integer.parseInt(words[0]), leadInNs, measuredNs);
         }
     }

@@ -50,9 +50,22 @@ final class Systems implements Iterable<String>
     /** As {@link #named}, and also the systems that suit only the load of a {@link Comparison}. */
     static EchoSystem compared(final String name)
     {
+        return switch (UkehiSystem.withoutSecurity(name))
+        {
+            case UkehiSystem.IPC, UkehiSystem.READS, UkehiSystem.SUBSCRIBER ->
+                new UkehiSystem(name, Threading.NODE_THREAD);
+            case SharedClientSystem.ASYNC, SharedClientSystem.TYPED -> new SharedClientSystem(name);
+            case BridgedSystem.DIRECT, BridgedSystem.GATEWAY -> new BridgedSystem(name);
+            case RelaySystem.TITLE -> new RelaySystem(name);
+            case EmbeddedSystem.TITLE -> new EmbeddedSystem(name);
+            default -> comparedWithoutSecurity(name);
+        };
+    }
+
+    private static EchoSystem comparedWithoutSecurity(final String name)
+    {
         return switch (name)
         {
-            case EmbeddedSystem.TITLE -> new EmbeddedSystem();
             case FloorSystem.TITLE -> new FloorSystem();
             case BookSystem.TITLE -> new BookSystem();
             case PackedEcho.TITLE -> new AeronClusterSystem(List.of(), ThreadingMode.SHARED, Application.PACKED_ECHO);

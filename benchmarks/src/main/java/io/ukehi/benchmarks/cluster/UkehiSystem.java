@@ -13,8 +13,10 @@ import io.ukehi.log.WriteMode;
 import io.ukehi.node.DriverMode;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;
+import io.ukehi.raft.ReadConsistency;
 import io.ukehi.statemachine.ClientIdentity;
 import io.ukehi.statemachine.ClientIdentity.Role;
+import io.ukehi.tap.LogSubscriber;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -35,8 +37,15 @@ import org.agrona.concurrent.IdleStrategy;
  */
 record UkehiSystem(String title, Threading threading, boolean isPushing) implements EchoSystem
 {
-    /** The title of the system whose members and client have certificates. */
-    static final String SECURE = "ukehi-secure";
+    /** Ends the title of each system whose members and clients have certificates. */
+    static final String SECURE_SUFFIX = "-secure";
+    static final String SECURE = "ukehi" + SECURE_SUFFIX;
+
+    /** The title of the system whose client sends linearizable reads instead of commands. */
+    static final String READS = "ukehi-reads";
+
+    /** The title of the system whose commands end when a log subscriber in the client's process has them. */
+    static final String SUBSCRIBER = "ukehi-subscriber";
 
     /** The title of the system whose client reaches the leader by IPC, from a process of its own. */
     static final String IPC = "ukehi-ipc";
@@ -55,6 +64,17 @@ record UkehiSystem(String title, Threading threading, boolean isPushing) impleme
         this(title, threading, false);
     }
 
+    /** Whether this is that system, with or without security. */
+    boolean is(final String system)
+    {
+        return system.equals(withoutSecurity(title));
+    }
+
+    static String withoutSecurity(final String title)
+    {
+        return title.replaceFirst(SECURE_SUFFIX + "$", "");
+    }
+
     @Override
     public boolean hasStages()
     {
@@ -70,20 +90,20 @@ record UkehiSystem(String title, Threading threading, boolean isPushing) impleme
     @Override
     public boolean needsProcesses()
     {
-        return IPC.equals(title);
+        return is(IPC);
     }
 
     @Override
     public boolean needsFirstAsLeader()
     {
-        return IPC.equals(title);
+        return is(IPC) || is(RelaySystem.TITLE);
     }
 
     /** Shared memory needs no round trip of datagrams. */
     @Override
     public double floorUs(final ClusterSettings settings, final Floor floor)
     {
-        return EchoSystem.super.floorUs(settings, floor) - (IPC.equals(title) ? floor.roundTripUs() : 0);
+        return EchoSystem.super.floorUs(settings, floor) - (is(IPC) ? floor.roundTripUs() : 0);
     }
 
     /** What all members of Ukehi have in common. Each chooses its own way to wait, unless the user has chosen one. */
@@ -149,10 +169,10 @@ record UkehiSystem(String title, Threading threading, boolean isPushing) impleme
         };
     }
 
-    /** Issues one, and returns its directory; null for a system without security. */
-    private synchronized String certificate(final ClusterSettings settings, final String name, final Role role)
+    /** Issues one unless it exists, and returns its directory; null for a system without security. */
+    synchronized String certificate(final ClusterSettings settings, final String name, final Role role)
     {
-        if (!SECURE.equals(title))
+        if (!title.endsWith(SECURE_SUFFIX))
         {
             return null;
         }
@@ -162,8 +182,11 @@ record UkehiSystem(String title, Threading threading, boolean isPushing) impleme
             Files.createDirectories(pki).resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE))
         {
             lock.lock();
-            new Authority(pki).issue(pki.resolve(name), new ClientIdentity(name, role),
-                Instant.now().minus(Authority.CLOCK_SLACK), Instant.now().plus(1, ChronoUnit.DAYS));
+            if (!Files.exists(pki.resolve(name)))
+            {
+                new Authority(pki).issue(pki.resolve(name), new ClientIdentity(name, role),
+                    Instant.now().minus(Authority.CLOCK_SLACK), Instant.now().plus(1, ChronoUnit.DAYS));
+            }
             return pki.resolve(name).toString();
         }
         catch (final IOException | GeneralSecurityException ex)
@@ -188,6 +211,17 @@ record UkehiSystem(String title, Threading threading, boolean isPushing) impleme
             id + "=" + (settings.isIpcClient() ? "ipc" : "localhost:" + settings.port(id, CLIENT_PORT))));
     }
 
+    /** As {@link #clientContext}, with a certificate if this system needs one. */
+    ClientContext writerContext(final ClusterSettings settings)
+    {
+        return clientContext(settings).securityDirectoryName(certificate(settings, "client", Role.WRITE));
+    }
+
+    static String withIpcToFirst(final String endpoints)
+    {
+        return endpoints.replaceFirst("^1=[^,]*", "1=ipc");
+    }
+
     @Override
     public EchoClient connect(final ClusterSettings settings)
     {
@@ -203,6 +237,15 @@ record UkehiSystem(String title, Threading threading, boolean isPushing) impleme
             {
                 load.receive();
             }
+            if (is(READS))
+            {
+                load.read(ReadConsistency.Level.LINEARIZABLE);
+            }
+            if (is(SUBSCRIBER))
+            {
+                load.subscribe(LogSubscriber.from(context(settings, connection), LogSubscriber.NEXT), true);
+                load.awaitSubscriber(client, LeaderWatch.TIMEOUT.toNanos());
+            }
             return client;
         }
         catch (final RuntimeException ex)
@@ -216,10 +259,9 @@ record UkehiSystem(String title, Threading threading, boolean isPushing) impleme
     @Override
     public EchoClient connectMany(final ClusterSettings settings, final int count)
     {
-        final String certificate = certificate(settings, "client", Role.WRITE);
         return new ManyClients(count, number ->
         {
-            final UkehiClient client = UkehiClient.connect(clientContext(settings).securityDirectoryName(certificate));
+            final UkehiClient client = UkehiClient.connect(writerContext(settings));
             return new Client(null, client, new LoadClient(client, null), true);
         }, null);
     }
@@ -227,16 +269,14 @@ record UkehiSystem(String title, Threading threading, boolean isPushing) impleme
     /** @param connection to the driver of all, or null if the client has its own. */
     private ClientContext context(final ClusterSettings settings, final Drivers.Connection connection)
     {
-        final ClientContext context =
-            clientContext(settings).securityDirectoryName(certificate(settings, "client", Role.WRITE));
+        final ClientContext context = is(IPC) ? clientContext(settings) : writerContext(settings);
         if (NodeSystem.TITLE.equals(title))
         {
             context.clusterId(EchoStateMachine.CLUSTER_ID);
         }
-        if (IPC.equals(title))
+        if (is(IPC))
         {
-            context.endpoints(context.endpoints().replaceFirst("^1=[^,]*", "1=ipc"))
-                .aeronDirectoryName(settings.driverDirectory(1));
+            context.endpoints(withIpcToFirst(context.endpoints())).aeronDirectoryName(settings.driverDirectory(1));
         }
         return null == connection ?
             LoadClient.configure(context).useDriverInvoker(Threading.DRIVER_THREAD != threading) :

@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -37,6 +38,7 @@ class ComparisonTest
             "--systems=none", "--systems=ukehi-one-thread", "--aeron=4k", "--aeron=8k,8k", "--port=65400",
             "--rate=-1", "--rate=101%", "--rate=50%aeron --aeron=none", "--aeron=none,8k", "--length=1024",
             "--systems=ukehi --length=7", "--systems=ukehi --members=4", "--beside=missing.jar",
+            "--systems=floor-secure", "--chart=a.svg", "--rate=one --chart=a.svg", "--rate=9 --chart=missing/a.svg",
             "--systems=ukehi --clients=2 --client-processes=2 --rate=one",
             "--systems=ukehi-book --aeron=packed", "--systems=ukehi,ukehi-book --aeron=8k",
             "--clients=0", "--clients=2", "--systems=ukehi --clients=2 --client-processes=3",
@@ -137,11 +139,37 @@ class ComparisonTest
     @Timeout(value = 3, unit = TimeUnit.MINUTES)
     void shouldCompareTheThroughputAndTheLatencyOfTheBook() throws Exception
     {
+        final String text = compare("--systems=ukehi-book", "--aeron=paced", "--rate=50%aeron");
+
+        assertEquals(1, text.lines().filter(line -> line.matches("  aeron-cluster-book.*/s  rate .*")).count(), text);
+        assertEquals(2, text.lines().filter(line -> line.matches("  aeron-cluster-book.* us  p50 .*")).count(), text);
+    }
+
+    @Test
+    @Tag("long")
+    @EnabledOnOs(OS.LINUX)
+    @Timeout(value = 5, unit = TimeUnit.MINUTES)
+    void shouldMeasureEachWayInWhenItHasSecurity() throws Exception
+    {
+        final List<String> systems =
+            Stream.of("ipc", "async", "typed", "relay", "gateway", "embedded", "reads", "subscriber")
+            .map(way -> "ukehi-" + way + UkehiSystem.SECURE_SUFFIX).toList();
+        final Path chart = directory.resolve("chart.svg");
+
+        final String text = compare("--systems=" + String.join(",", systems), "--aeron=none", "--members=1",
+            "--length=1024", "--rate=100", "--chart=" + chart);
+
+        // A system that has answered nothing gets no points.
+        assertEquals(3 * systems.size(), Files.readString(chart).split("<circle").length - 1, text);
+    }
+
+    private String compare(final String... options) throws Exception
+    {
         final Path output = directory.resolve("output");
-        final Process bench = Jvm.brief(OVERRIDE).program(ClusterBenchmark.class, "compare",
-            "--systems=ukehi-book", "--aeron=paced", "--outstanding=64", "--rate=50%aeron", "--rounds=1", "--warmup=0",
-            "--port", PORT, "--directory", directory.resolve("logs"))
-            .redirectErrorStream(true).redirectOutput(output.toFile()).start();
+        final ProcessBuilder builder = Jvm.brief(OVERRIDE).program(ClusterBenchmark.class, "compare",
+            "--outstanding=64", "--rounds=1", "--warmup=0", "--port", PORT, "--directory", directory.resolve("logs"));
+        builder.command().addAll(List.of(options));
+        final Process bench = builder.redirectErrorStream(true).redirectOutput(output.toFile()).start();
         try
         {
             assertEquals(0, bench.waitFor(), Files.readString(output));
@@ -151,10 +179,7 @@ class ComparisonTest
             bench.destroy();
             bench.onExit().join();
         }
-
-        final String text = Files.readString(output);
-        assertEquals(1, text.lines().filter(line -> line.matches("  aeron-cluster-book.*/s  rate .*")).count(), text);
-        assertEquals(2, text.lines().filter(line -> line.matches("  aeron-cluster-book.* us  p50 .*")).count(), text);
+        return Files.readString(output);
     }
 
     private Path archive(final int memberId, final String... names) throws IOException

@@ -29,6 +29,8 @@ public final class LoadGenerator
     public static final long LONGEST_NS = TimeUnit.SECONDS.toNanos(120);
 
     private static final long SLICE_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    /** A client sleeps for 5 ms at most, and may wake up a little late. */
+    private static final long LONGEST_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(6);
     private static final int SEND_LIMIT = 256;
     /**
      * Two readings of the clock would cost a tenth of what a command costs in a whole cluster. So in a closed loop, the
@@ -47,6 +49,8 @@ public final class LoadGenerator
     private final List<GarbageCollectorMXBean> collectors = ManagementFactory.getGarbageCollectorMXBeans();
     private final OperatingSystemMXBean process =
         (OperatingSystemMXBean)ManagementFactory.getOperatingSystemMXBean();
+    /** Null if an open loop has only one way to wait. */
+    private IdleStrategy sleeping;
     /** Null if nobody watches the machine. */
     private MachineWatch machine;
     private long drainNs = TimeUnit.SECONDS.toNanos(2);
@@ -109,6 +113,16 @@ public final class LoadGenerator
     public LoadGenerator watchedBy(final MachineWatch watch)
     {
         machine = watch;
+        return this;
+    }
+
+    /**
+     * Lets an open loop wait with the client's own strategy, but only while that cannot sleep past the time at which
+     * the next command is due. Returns this.
+     */
+    public LoadGenerator sleepingWith(final IdleStrategy ofClient)
+    {
+        sleeping = ofClient;
         return this;
     }
 
@@ -176,8 +190,13 @@ public final class LoadGenerator
         long nowNs = clock.nanoTime();
         while (nowNs - untilNs < 0)
         {
-            final int work = poll();
-            idle.idle(work + (0 == outstanding ? sendDue(clock.nanoTime()) : fillWindow()));
+            final int work = poll() + (0 == outstanding ? sendDue(clock.nanoTime()) : fillWindow());
+            final boolean maySleep = null != sleeping && 0 == outstanding && nextDueNs() - nowNs > LONGEST_SLEEP_NS;
+            if (null != sleeping && work > 0)
+            {
+                sleeping.reset();
+            }
+            (maySleep && 0 == work ? sleeping : idle).idle(work);
             nowNs = clock.nanoTime();
         }
         return nowNs;

@@ -2,7 +2,6 @@ package io.ukehi.internal.cli.load;
 
 import java.math.BigDecimal;
 import java.util.List;
-import java.util.Locale;
 import java.util.LongSummaryStatistics;
 import java.util.stream.LongStream;
 
@@ -12,10 +11,7 @@ import java.util.stream.LongStream;
  */
 final class LoadPicture
 {
-    /** Okabe and Ito's, which people with each kind of colour vision can tell apart. */
-    private static final String[] COLOURS = {"#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00", "#56b4e9", "#000"};
     private static final String[] PERCENTILES = {"0", "90", "99", "99.9", "99.99", "99.999"};
-    private static final String[] UNITS = {" ns", " us", " ms", " s"};
     private static final int POINTS_PER_NINE = 10;
     private static final int WIDTH = 900;
     private static final int LEFT = 70;
@@ -24,7 +20,7 @@ final class LoadPicture
     private static final int LINE_HEIGHT = 20;
     private static final int SECTION_HEIGHT = CHART_HEIGHT + 3 * LINE_HEIGHT;
 
-    private final StringBuilder svg = new StringBuilder();
+    private final Svg svg;
     private final List<LoadReport> reports;
     /** Exponents of powers of ten, for latencies in nanoseconds. */
     private final int lowest;
@@ -41,6 +37,8 @@ final class LoadPicture
             .summaryStatistics();
         lowest = 0 == range.getCount() ? 3 : (int)Math.log10(range.getMin());
         highest = Math.max(lowest + 1, (int)Math.ceil(Math.log10(Math.max(1, range.getMax()))));
+        top = (reports.size() + 3) * LINE_HEIGHT;
+        svg = new Svg(WIDTH, top + 2 * SECTION_HEIGHT - LINE_HEIGHT);
     }
 
     static String of(final List<LoadReport> reports)
@@ -50,23 +48,16 @@ final class LoadPicture
 
     private String draw()
     {
-        top = (reports.size() + 3) * LINE_HEIGHT;
-        add("<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 %d %d' font-family='sans-serif' font-size='13'>",
-            WIDTH, top + 2 * SECTION_HEIGHT - LINE_HEIGHT);
-        add("<rect width='100%%' height='100%%' fill='#fff'/>");
         for (int i = 0; i < reports.size(); i++)
         {
             final LoadReport report = reports.get(i);
-            final int y = (i + 1) * LINE_HEIGHT;
-            add("<rect x='%d' y='%d' width='20' height='4' fill='%s'/>", LEFT, y - 6, colour(i));
-            text(LEFT + 28, y, "start", report.title() +
+            svg.legend(LEFT, (i + 1) * LINE_HEIGHT, i, report.title() +
                 (0 == report.unanswered() ? "" : "; " + LoadTable.number(report.unanswered()) + " unanswered"));
         }
         drawPercentiles();
         top += SECTION_HEIGHT;
         drawTimeline();
-        add("</svg>");
-        return svg.toString();
+        return svg.end();
     }
 
     private void drawPercentiles()
@@ -91,7 +82,7 @@ final class LoadPicture
                         report.histogram().getValueAtPercentile(100 * (1 - rest)));
                 }
             }
-            drawPath(path, i);
+            svg.path(path, i);
         }
     }
 
@@ -118,7 +109,7 @@ final class LoadPicture
                         (double)step * timeline.stepMs() / durationMs, highestNs.get(step));
                 }
             }
-            drawPath(path, i);
+            svg.path(path, i);
         }
     }
 
@@ -132,37 +123,25 @@ final class LoadPicture
 
     private void drawScale(final String title)
     {
-        text(LEFT, top - LINE_HEIGHT / 2, "start", title);
+        svg.text(LEFT, top - LINE_HEIGHT / 2, "start", title);
         for (int power = lowest; power <= highest; power++)
         {
             final int y = y(Math.pow(10, power));
-            final int unit = Math.min(power / 3, UNITS.length - 1);
-            add("<path d='M%d %dh%d' stroke='#ddd'/>", LEFT, y, CHART_WIDTH);
-            text(LEFT - 8, y + 4, "end", LoadTable.number(Math.pow(10, power - 3 * unit)) + UNITS[unit]);
+            svg.gridLine(LEFT, y, CHART_WIDTH, 0);
+            svg.text(LEFT - 8, y + 4, "end", Svg.timeOfPower(power));
         }
     }
 
     private void drawTick(final double share, final String label)
     {
-        add("<path d='M%d %dv%d' stroke='#ddd'/>", x(share), top, CHART_HEIGHT);
-        text(x(share), top + CHART_HEIGHT + LINE_HEIGHT, "middle", label);
+        svg.gridLine(x(share), top, 0, CHART_HEIGHT);
+        svg.text(x(share), top + CHART_HEIGHT + LINE_HEIGHT, "middle", label);
     }
 
     /** A line that begins has a length of 0 at first, so that a single point shows as a dot. */
     private void addPoint(final StringBuilder path, final boolean isFirst, final double share, final long latencyNs)
     {
         path.append(isFirst ? 'M' : 'L').append(x(share)).append(' ').append(y(latencyNs)).append(isFirst ? "h0" : "");
-    }
-
-    private void drawPath(final CharSequence path, final int report)
-    {
-        add("<path d='%s' fill='none' stroke='%s' stroke-width='1.5' stroke-linecap='round' stroke-linejoin='round'/>",
-            path, colour(report));
-    }
-
-    private static String colour(final int report)
-    {
-        return COLOURS[report % COLOURS.length];
     }
 
     private static int x(final double share)
@@ -174,16 +153,5 @@ final class LoadPicture
     {
         final double share = (highest - Math.log10(Math.max(1, latencyNs))) / (highest - lowest);
         return top + (int)Math.round(share * CHART_HEIGHT);
-    }
-
-    private void text(final int x, final int y, final String anchor, final String text)
-    {
-        add("<text x='%d' y='%d' text-anchor='%s'>%s</text>", x, y, anchor,
-            text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;"));
-    }
-
-    private void add(final String format, final Object... values)
-    {
-        svg.append(String.format(Locale.ROOT, format, values)).append('\n');
     }
 }

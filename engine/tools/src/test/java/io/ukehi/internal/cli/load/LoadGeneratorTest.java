@@ -11,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NoOpIdleStrategy;
 import org.junit.jupiter.api.Test;
 
@@ -51,6 +52,39 @@ class LoadGeneratorTest
         assertEquals(1_050, result.micros(50), 60);
         assertEquals(List.of("time", "warm-up", "1", "2"),
             lines.toString(StandardCharsets.UTF_8).lines().map(line -> line.strip().split(" ")[0]).toList());
+    }
+
+    @Test
+    void shouldSleepOnlyWhileNoCommandCanBecomeDue()
+    {
+        final List<Long> sleptAtNs = new ArrayList<>();
+        final IdleStrategy sleeping = new IdleStrategy()
+        {
+            @Override
+            public void idle(final int workCount)
+            {
+                idle();
+            }
+
+            @Override
+            public void idle()
+            {
+                sleptAtNs.add(elapsedNs);
+                // A reply wakes the thread.
+                elapsedNs += system.inFlight.isEmpty() ? 5 * MS : 0;
+            }
+
+            @Override
+            public void reset()
+            {
+            }
+        };
+        system.pollWork = 0;
+
+        final LoadResult result = generator(2).sleepingWith(sleeping).openLoop(70, 0, 2 * SECOND);
+
+        assertEquals(1_100, result.micros(100), 110);
+        assertTrue(sleptAtNs.size() >= 140, "once for each command or more");
     }
 
     @Test
@@ -200,6 +234,7 @@ class LoadGeneratorTest
         private boolean isDoubting;
         private int mostInFlight;
         private long index;
+        private int pollWork = 1;
 
         void outage(final long fromNs, final long toNs)
         {
@@ -234,7 +269,7 @@ class LoadGeneratorTest
             {
                 listener.onEcho(inFlight.poll().stampNs(), ++index);
             }
-            return 1;
+            return pollWork;
         }
 
         @Override
