@@ -34,7 +34,8 @@ class ReleasedBackupsTest extends ReleasedData
 
     @ParameterizedTest
     @CsvSource({
-        "df1db305, false", "7dd78795, false", "64fb968a, true", "7c5bded2, true", "e752b585, true", "54ed6f29, true"})
+        "df1db305, false", "7dd78795, false", "64fb968a, true", "7c5bded2, true", "e752b585, true", "54ed6f29, true",
+        "9e71488ef, true"})
     void shouldRestoreTheSameDigestAndVersionsAndGoOnWithHigherTokens(final String release, final boolean hasKeys)
         throws IOException
     {

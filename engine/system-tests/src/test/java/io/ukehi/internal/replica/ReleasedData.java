@@ -16,6 +16,7 @@ import io.ukehi.internal.log.ClusterFile;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.internal.storage.Origin;
+import io.ukehi.internal.storage.Seal;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.NodeCounters;
 import io.ukehi.node.UkehiNode;
@@ -117,6 +118,7 @@ abstract class ReleasedData
             file.onOrigin(Origin.of(data));
             file.isCopy(false);
         }
+        new Seal(data).renew();
     }
 
     static void awaitReady(final UkehiNode node)

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
@@ -29,30 +30,33 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Members that 0.7.0 has restored with timed terms open whole, and so do their archives and a backup. */
+/** Members that 0.7.0 and 0.8.0 have restored with timed terms open whole, and so do their archives and a backup. */
 @Timeout(60)
 class ReleasedRestoresTest extends ReleasedShop
 {
     private static final int BACKUP_ORDERS = 120;
-    /** What 0.7.0 replays the folder {@code timelines} to. */
-    private static final long TIMELINES_DIGEST = 0xadd9_8bb8_cb8f_648eL;
 
+    /** The digests are those to which each release replays its own data. */
     @ParameterizedTest
-    @ValueSource(strings = {"archive", "restored"})
-    void shouldReplayToTheSameDigestWhenRestoredOnce(final String source) throws IOException
+    @CsvSource({
+        "54ed6f29, archive, add98bb8cb8f648e", "54ed6f29, restored, add98bb8cb8f648e",
+        "9e71488ef, archive, b15f5001bd5e4612", "9e71488ef, restored, b15f5001bd5e4612"})
+    void shouldReplayToTheSameDigestWhenRestoredOnce(final String release, final String source, final String digest)
+        throws IOException
     {
-        copy("54ed6f29", "timelines");
+        copy(release, "timelines");
         try (Replay replay = Replay.of(directory.resolve(source)))
         {
             replay.load(new Shop());
-            assertEquals(TIMELINES_DIGEST, replay.stateDigest());
+            assertEquals(Long.parseUnsignedLong(digest, 16), replay.stateDigest());
         }
     }
 
-    @Test
-    void shouldKeepTheIdsAndTokensOfTheArchiveWhenRestoredOnce() throws IOException
+    @ParameterizedTest
+    @ValueSource(strings = {"54ed6f29", "9e71488ef"})
+    void shouldKeepTheIdsAndTokensOfTheArchiveWhenRestoredOnce(final String release) throws IOException
     {
-        copy("54ed6f29", "timelines");
+        copy(release, "timelines");
         final List<Long> ids = Stream.concat(LongStream.rangeClosed(IDS + 1, IDS + 80).boxed(),
             Files.readAllLines(directory.resolve("ids")).stream().map(Long::valueOf)).toList();
         assertEquals(ids, replayedIds());
