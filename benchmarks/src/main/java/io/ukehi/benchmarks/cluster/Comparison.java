@@ -307,9 +307,9 @@ final class Comparison implements Callable<Integer>
 
     private String job(final AeronTuning tuning)
     {
-        return "Clusters of %d %s and sync them, on %d CPUs with JDK %d.".formatted(members,
-            isBook() ? "match orders" : "echo commands of " + length + " bytes", tuning.cpus(),
-            Runtime.version().feature());
+        return "%s, synced by %s, on %d CPUs with JDK %d.".formatted(
+            isBook() ? "An order book" : "An echo of " + length + " bytes",
+            1 == members ? "one member" : members + " members", tuning.cpus(), Runtime.version().feature());
     }
 
     private void printSettings(final AeronTuning tuning, final List<String> own, final List<List<String>> tuned)

@@ -25,6 +25,7 @@ final class RateChart
     private static final int PANEL_HEIGHT = 260;
     private static final int GAP = 20;
     private static final int LINE_HEIGHT = 20;
+    private static final int LEGEND_COLUMNS = 2;
     /** Powers of ten that stay free beside the lowest and the highest rate. */
     private static final double MARGIN = 0.12;
 
@@ -73,7 +74,7 @@ final class RateChart
             points.stream().flatMapToDouble(point -> DoubleStream.of(point.latenciesNs())).summaryStatistics();
         lowest = points.isEmpty() ? 3 : (int)Math.log10(range.getMin());
         highest = points.isEmpty() ? 4 : (int)Math.log10(range.getMax()) + 1;
-        top = (3 + (lines.size() + NAMES.size() - 1) / NAMES.size()) * LINE_HEIGHT;
+        top = (3 + Math.ceilDiv(lines.size(), LEGEND_COLUMNS)) * LINE_HEIGHT;
     }
 
     String draw(final String title)
@@ -92,7 +93,8 @@ final class RateChart
         int line = 0;
         for (final String name : lines.keySet())
         {
-            svg.legend(left(line % NAMES.size()), (2 + line / NAMES.size()) * LINE_HEIGHT + 4, line++, name);
+            svg.legend(LEFT + line % LEGEND_COLUMNS * (WIDTH - LEFT) / LEGEND_COLUMNS,
+                (2 + line / LEGEND_COLUMNS) * LINE_HEIGHT + 4, line++, name);
         }
         for (int panel = 0; panel < NAMES.size(); panel++)
         {
