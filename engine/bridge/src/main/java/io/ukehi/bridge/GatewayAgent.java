@@ -119,6 +119,7 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
         // The members then hold the service back, as Aeron's back pressure does.
         workCount += isWaitingForClient ? 0 : link.poll();
         isWaitingForClient = false;
+        parts.afterPoll();
         if (null != link.problem() || parts.aeron.isClosed())
         {
             throw new IllegalStateException("the gateway stops: " +

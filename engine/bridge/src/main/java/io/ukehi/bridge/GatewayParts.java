@@ -8,10 +8,12 @@ import io.aeron.cluster.ClusterMember;
 import io.aeron.cluster.ConsensusModule;
 import io.aeron.exceptions.AeronException;
 import io.aeron.security.Authenticator;
+import io.ukehi.client.AsyncClient;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.aeron.driver.ClientDriver;
 import io.ukehi.internal.aeron.driver.NamedDirectory;
+import io.ukehi.internal.client.link.ClientAccess;
 import io.ukehi.internal.os.ThisProcess;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -35,6 +37,8 @@ import org.agrona.concurrent.IdleStrategy;
 /** The settings of a gateway, and what it opens: its media driver, its ingress and its client of Ukehi. */
 final class GatewayParts implements AutoCloseable
 {
+    private static final ClientAccess<ClientContext, AsyncClient> CLIENTS =
+        ClientAccess.of(ClientContext.class, AsyncClient.class);
     /** Endpoints that mean another place on each machine. */
     private static final Pattern LOCAL = Pattern.compile("=(localhost|127\\.[0-9.]+|\\[::1]):");
     private static final Pattern WILDCARD = Pattern.compile("(0\\.0\\.0\\.0|\\[::]):");
@@ -228,6 +232,15 @@ final class GatewayParts implements AutoCloseable
     {
         final AgentInvoker conductor = aeron.conductorAgentInvoker();
         return (null == driver ? 0 : driver.doWork()) + (null == conductor ? 0 : conductor.invoke());
+    }
+
+    /** The gateway's thread may sleep in another driver than the client's, and must wake for held commands. */
+    void afterPoll()
+    {
+        if (null != driver)
+        {
+            driver.onHeld(CLIENTS.heldNs(client));
+        }
     }
 
     @Override

@@ -78,6 +78,12 @@ final class PackageAccess extends ClientAccess<ClientContext, AsyncClient>
     }
 
     @Override
+    public long heldNs(final AutoCloseable client)
+    {
+        return ((UkehiClient)client).core.session().heldNs();
+    }
+
+    @Override
     public <P> P proxyCalls(final AutoCloseable client, final Class<P> proxyClass)
     {
         return proxyClass.cast(((UkehiClient)client).proxyCalls());

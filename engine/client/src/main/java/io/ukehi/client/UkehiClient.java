@@ -452,9 +452,9 @@ public final class UkehiClient implements AutoCloseable
     }
 
     /**
-     * Sends the accepted commands, as far as possible now. {@link #poll} does so too; call this if other work comes
-     * before the next poll. A long command goes in parts, and further calls of either method send those for which
-     * the connection has no room now.
+     * Sends the accepted commands, as far as possible now, also those that a {@link #poll} has held. Call this if a
+     * pause or other long work comes before the next poll. A long command goes in parts, and further calls of either
+     * method send those for which the connection has no room now.
      *
      * @return commands sent or begun.
      */
@@ -474,6 +474,9 @@ public final class UkehiClient implements AutoCloseable
     /**
      * Sends accepted commands, reads replies, calls the listener for commands that have ended, sends keep-alives,
      * searches for the leader, and checks timeouts. Call it again and again.
+     * <p>
+     * While the cluster falls behind this client's earlier commands, a poll may hold new ones, so that more of them
+     * share a message. The first poll after at most half a millisecond sends them, and {@link #flush} does at once.
      * <p>
      * After {@link #close()}, one more call reports all open commands as unknown.
      *

@@ -139,6 +139,8 @@ public enum CoverageMark
     SESSION_PROPOSES_IN_NEW_TERM,
     /** A client repeats a command, and the leader answers with the reply that it has kept. */
     ANSWERED_FROM_CACHE,
+    /** A client's poll leaves commands to a later one, because the cluster falls behind. */
+    COMMANDS_HELD,
     /** A client repeats a command that is not committed yet. */
     COMMAND_IN_FLIGHT,
     /** A command is committed twice, and applied once. */

@@ -233,6 +233,11 @@ public final class PerfectPort implements ClientPort, FrontendPort
     }
 
     @Override
+    public void onHeld(final long ns)
+    {
+    }
+
+    @Override
     public void send()
     {
     }

@@ -261,6 +261,15 @@ final class ClientHost
         }
 
         @Override
+        public void onHeld(final long ns)
+        {
+            if (ns > 0)
+            {
+                user.wakeAt(world.timeNs() + ns);
+            }
+        }
+
+        @Override
         public void send()
         {
         }

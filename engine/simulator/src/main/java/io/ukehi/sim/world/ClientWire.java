@@ -42,6 +42,9 @@ final class ClientWire
     long subscribedSessionId;
     /** Whether a member has told the present client the identity of its cluster. */
     boolean hasHeardIdentity;
+    /** When the client has last sent commands, and when a stream has last refused a message of it. */
+    long commandsSentNs;
+    long pushedBackNs;
     /** Of the last command that the client has sent. */
     private long sentClientId;
     private long sentSessionId;
@@ -84,6 +87,7 @@ final class ClientWire
         final int idsOffset = CommandRecordDecoder.sessionIdEncodingOffset();
         final CommandDecoder head = new CommandDecoder().wrapAndApplyHeader(message, 0, header);
         sentClientId = head.clientId();
+        commandsSentNs = world.timeNs();
         for (int at = head.limit(); at < message.capacity() - head.padding();
             at += idsOffset + Block.roomOf(record.length()))
         {

@@ -207,8 +207,13 @@ final class Pipe implements Outlet
 
     private boolean hasRoom()
     {
-        return isConnected() && !network.pushesBack(termLength > network.terms.least() ?
+        final boolean hasRoom = isConnected() && !network.pushesBack(termLength > network.terms.least() ?
             length / LONG_BUFFER_FACTOR : length);
+        if (!hasRoom && null != from.host)
+        {
+            from.host.wire.pushedBackNs = network.timeNs();
+        }
+        return hasRoom;
     }
 
     /** Shows a client's message to the trace and to its wire, which may change it. */

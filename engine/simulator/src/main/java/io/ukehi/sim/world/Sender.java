@@ -6,6 +6,7 @@ import io.ukehi.client.ReplyListener;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
+import io.ukehi.internal.bounded.SendPace;
 import io.ukehi.internal.connection.MessageSender;
 import io.ukehi.raft.ReadConsistency;
 import io.ukehi.raft.ReadConsistency.Level;
@@ -42,6 +43,10 @@ final class Sender extends User implements ReplyListener, QueryListener
     /** Whether the healthy cluster has committed a command of the present client. */
     private boolean isProven;
     private boolean isRestDue;
+    /** Whether it polls after each command of a burst, and leaves the sending to its polls. */
+    private boolean isTrickling;
+    /** The last command that it has offered while no other was in flight. */
+    private long loneId;
 
     Sender(final SimWorld world, final int number, final SimRandom random)
     {
@@ -66,8 +71,13 @@ final class Sender extends User implements ReplyListener, QueryListener
         {
             client = random.nextBoolean() ? UkehiClient.open(context()) : UkehiClient.openForQueries(context());
             isClosing = false;
+            isTrickling = random.nextBoolean();
+            loneId = 0;
         }
-        poll();
+        if (poll())
+        {
+            checkHeld();
+        }
         if (isClosing || happens(1_000))
         {
             close();
@@ -84,6 +94,10 @@ final class Sender extends User implements ReplyListener, QueryListener
             for (int left = nextBurst(); left > 0 && offer(happens(16) ? anyCommand() : newCommandOfBurst()); )
             {
                 left--;
+                if (isTrickling)
+                {
+                    poll();
+                }
             }
             while (commands.size() + reads.size() < settings.sessionWindow && random.nextInt(3) > 0 && begin())
             {
@@ -92,12 +106,35 @@ final class Sender extends User implements ReplyListener, QueryListener
         }
         if (null != client)
         {
-            client.flush();
+            send();
             wakeAt(thinkEndNs > world.timeNs() ? thinkEndNs : world.timeNs() + tickNs);
             if (Phase.FAULTS == phase && random.chance(settings.absenceRate / 16))
             {
                 restFor(longRestNs());
             }
+        }
+    }
+
+    private void send()
+    {
+        if (!isTrickling)
+        {
+            client.flush();
+        }
+        else if (poll())
+        {
+            checkHeld();
+        }
+    }
+
+    /** After a poll without work. A flush then finds only commands that the client may hold, or had no room for. */
+    private void checkHeld()
+    {
+        final boolean isLone = 1 == commands.size() && commands.containsKey(loneId);
+        final boolean isDue = isLone || world.timeNs() - host.wire.commandsSentNs >= SendPace.MAX_GAP_NS;
+        if (isDue && host.wire.pushedBackNs != world.timeNs())
+        {
+            check(0 == client.flush(), "a poll holds no lone command, and no other one for longer than a gap");
         }
     }
 
@@ -107,9 +144,11 @@ final class Sender extends User implements ReplyListener, QueryListener
         rest(lengthNs);
     }
 
-    private void poll()
+    /** Returns whether the last poll has found no work. */
+    private boolean poll()
     {
-        for (int workCount = 1, count = 0; workCount > 0 && count < 16; count++)
+        int workCount = 1;
+        for (int count = 0; workCount > 0 && count < 16; count++)
         {
             try
             {
@@ -123,6 +162,7 @@ final class Sender extends User implements ReplyListener, QueryListener
         check(commands.isEmpty() || world.timeNs() <= commands.values().iterator().next().dueNs,
             "every command ends within its timeout");
         check(client.outstandingCount() == commands.size(), "a client counts the commands that have not ended");
+        return 0 == workCount;
     }
 
     private void close()
@@ -185,6 +225,7 @@ final class Sender extends User implements ReplyListener, QueryListener
         call.sessionId = client.sessionId();
         call.dueNs = world.timeNs() + messageTimeoutNs + 2 * tickNs;
         call.isHealthy = isProven;
+        loneId = commands.isEmpty() ? id : loneId;
         check(null == commands.put(id, call), "a correlation id is given once");
         unsent.add(call);
         return true;

@@ -45,6 +45,7 @@
  *   <li><b>Memory:</b> the streams and long messages of a member's clients stay within its budget. No command is
  *   applied beyond the agreed limit of kept replies, and no timer is set beyond the agreed limit of timers.</li>
  *   <li><b>Calls:</b> a client sends each command exactly as its caller gave it, and returns that command's reply.
+ *   A poll holds no lone command, and no other one for longer than the longest gap between two messages.
  *   Every command and every blocking read ends within its timeouts. After an unknown outcome, the client's next read
  *   shows the final result: the command cannot take effect later. A query with a future sees the commands that its
  *   thread has submitted. No client writes to another cluster, or accepts another cluster's answers.</li>

@@ -220,7 +220,7 @@ public final class Relay implements AutoCloseable
                 attachment = null == program ? null : new Attachment(program, client, context);
                 programs.attach(attachment);
             }
-            int workCount = readRequests(attachment, nowNs) + client.flush();
+            int workCount = readRequests(attachment, nowNs);
             workCount += client.poll(null == attachment ? NO_REPLIES : attachment, attachment);
             settings.idleStrategy().idle(workCount + runStreams(hasCluster, nowNs));
         }

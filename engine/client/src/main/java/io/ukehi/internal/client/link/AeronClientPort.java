@@ -421,6 +421,12 @@ public final class AeronClientPort implements ClientPort
     }
 
     @Override
+    public void onHeld(final long ns)
+    {
+        link.onHeld(ns);
+    }
+
+    @Override
     public void send()
     {
         if (!isLost)

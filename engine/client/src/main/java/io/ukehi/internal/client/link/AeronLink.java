@@ -309,6 +309,15 @@ public final class AeronLink implements AutoCloseable
         }
     }
 
+    /** As {@link ClientPort#onHeld}. */
+    void onHeld(final long ns)
+    {
+        if (null != driver)
+        {
+            driver.onHeld(ns);
+        }
+    }
+
     /** Something was read that the media driver has received. */
     void onRead(final int fragments)
     {

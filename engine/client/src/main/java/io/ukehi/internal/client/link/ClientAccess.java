@@ -83,6 +83,9 @@ public abstract class ClientAccess<C, A>
     /** The latest session of a {@code UkehiClient}, also after its end. */
     public abstract long lastSessionId(AutoCloseable client);
 
+    /** What the last poll of a {@code UkehiClient} has told {@link ClientPort#onHeld}. */
+    public abstract long heldNs(AutoCloseable client);
+
     /** The {@code ProxyCalls} of a {@code UkehiClient}. This package can name neither class. */
     public abstract <P> P proxyCalls(AutoCloseable client, Class<P> proxyClass);
 }

@@ -78,6 +78,13 @@ public interface ClientPort extends AutoCloseable
     /** An outlet was opened or given a message. */
     void onWork();
 
+    /**
+     * After each poll. If it has held commands, {@link #idleStrategy()} must return by the time at which they are due.
+     *
+     * @param ns until then; 0 if it has held none.
+     */
+    void onHeld(long ns);
+
     /** Sends what the outlets were given, unless another thread does. */
     void send();
 

@@ -212,6 +212,12 @@ final class IpcClientPort implements ClientPort
     }
 
     @Override
+    public void onHeld(final long ns)
+    {
+        network.onHeld(ns);
+    }
+
+    @Override
     public void send()
     {
         network.send();

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.IdleStrategy;
-import org.agrona.concurrent.NoOpIdleStrategy;
+import org.agrona.concurrent.SleepingIdleStrategy;
 
 /**
  * A client's media driver in this process, and how the two wait for each other. Owned by the client's thread.
@@ -31,6 +31,9 @@ public final class ClientDriver implements AutoCloseable
 
     /** The longest sleep of the client's thread, in milliseconds. A waiting call has deadlines. */
     private static final long CLIENT_SLEEP = 5;
+
+    /** The sleep while the client holds commands. A selector cannot sleep for less than a millisecond. */
+    private static final long HOLDING_SLEEP_NS = TimeUnit.MICROSECONDS.toNanos(20);
 
     /**
      * What a driver must know of a client that may share it.
@@ -54,6 +57,7 @@ public final class ClientDriver implements AutoCloseable
     /** Null before the launch and after {@link #stop()}. */
     private DriverHost host;
     private boolean hasWork;
+    private boolean isHolding;
     private Supplier<DriverSecurity> firstSecurity = () -> null;
     private volatile DriverSecurity security;
     /** Null if the client has its driver for itself. */
@@ -215,8 +219,15 @@ public final class ClientDriver implements AutoCloseable
     public IdleStrategy clientIdle(final IdleStrategy other)
     {
         final long sleepNs = isPolled ? tickNs : CLIENT_SLEEP * tickNs;
-        return hasOtherSockets ? other : new WaitForWork(
-            clientSleeper, sleepNs, () -> hasWork ? WaitForWork.LOOK_ONCE_MORE : sleepNs, NoOpIdleStrategy.INSTANCE);
+        return hasOtherSockets ? other : new WaitForWork(clientSleeper, sleepNs,
+            () -> hasWork ? WaitForWork.LOOK_ONCE_MORE : isHolding ? WaitForWork.LOOK : sleepNs,
+            new SleepingIdleStrategy(HOLDING_SLEEP_NS));
+    }
+
+    /** @param ns in which the commands that the client holds are due; 0 if it holds none. */
+    public void onHeld(final long ns)
+    {
+        isHolding = ns > 0;
     }
 
     /** Any thread: ends the sleep of the client's thread. */

@@ -40,6 +40,18 @@ class ClientDriverTest
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void shouldWakeWithoutADatagramWhenTheClientHoldsCommands(final boolean isPolled)
+    {
+        try (ClientDriver driver = new ClientDriver(directory.resolve("aeron").toString(), isPolled, FOR_EVER_NS))
+        {
+            driver.onHeld(1);
+            driver.clientIdle(null).idle(0);
+        }
+    }
+
     private static void run(final ClientDriver driver)
     {
         driver.onWork();
