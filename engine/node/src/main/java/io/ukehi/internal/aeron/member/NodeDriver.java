@@ -383,7 +383,8 @@ public final class NodeDriver implements AutoCloseable
      * Creates the idle strategy for a duty cycle that sleeps.
      *
      * @param maxSleepNs        longest sleep.
-     * @param sleepLimitNs      asked before each sleep: the time until the node's next deadline, greater than 0.
+     * @param sleepLimitNs      asked before each sleep: the time until the node's next deadline, greater than 0, or
+     *                          {@link WaitForWork#LOOK}.
      * @param areRepliesWaiting whether a client has no room for its replies. One that shares the driver makes room
      *                          without waking the node.
      * @param looking           waits between two polls while work may come that wakes no thread.

@@ -2,6 +2,7 @@ package io.ukehi.internal.node.cycle;
 
 import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.internal.aeron.NetworkException;
+import io.ukehi.internal.aeron.driver.WaitForWork;
 import io.ukehi.internal.aeron.member.NodeDriver;
 import io.ukehi.internal.bounded.OfferLimit;
 import io.ukehi.internal.checks.Checks;
@@ -10,6 +11,7 @@ import io.ukehi.internal.node.NodeAccess;
 import io.ukehi.internal.node.PartSettings;
 import io.ukehi.internal.node.admin.NodeAdmin;
 import io.ukehi.internal.node.embedding.EmbeddedCommands;
+import io.ukehi.internal.node.embedding.EmbeddedPace;
 import io.ukehi.internal.node.embedding.EmbeddedRequests;
 import io.ukehi.internal.node.embedding.KeepAlive;
 import io.ukehi.internal.node.embedding.NodeClients;
@@ -86,6 +88,7 @@ public final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
     private final ErrorLog errors;
     private final LongSupplier dropCount;
     private final EmbeddedCommands commands;
+    private final EmbeddedPace pace;
     private final EmbeddedRequests requests;
     public final NodeReplica member;
     private final ReplicaEvents events;
@@ -153,6 +156,7 @@ public final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         this.counters = counters;
         this.nodeEvents = nodeEvents;
         this.commands = commands;
+        pace = new EmbeddedPace(commands::unreadLength);
         this.requests = requests;
         this.keepAlive = keepAlive;
         this.clock = clock;
@@ -332,8 +336,7 @@ public final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
     /** Takes the commands and requests of the embedding program and of operators, and keeps the sessions. */
     private int serveProgram(final long nowNs)
     {
-        int workCount = commands.poll(commandProposer, COMMAND_LIMIT);
-        commands.limitOffers(replica.commandsWithin(OfferLimit.PERIOD_NS));
+        int workCount = takeCommands(nowNs);
         workCount += requests.poll(replica, admin, REQUEST_LIMIT);
         setInterruptAside();
         workCount += admin.doWork(nowNs);
@@ -343,6 +346,24 @@ public final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
             aeron.measure(replica, nowNs);
         }
         return workCount;
+    }
+
+    private int takeCommands(final long nowNs)
+    {
+        final Raft raft = replica.raft();
+        final long term = Role.LEADER == raft.role() ? raft.term() : EmbeddedPace.NOT_LEADING;
+        if (pace.holds(term, replica.appliedIndex(), nowNs))
+        {
+            return 0;
+        }
+        final long lastIndex = replica.log().lastIndex();
+        final int count = commands.poll(commandProposer, COMMAND_LIMIT);
+        commands.limitOffers(replica.commandsWithin(OfferLimit.PERIOD_NS));
+        if (replica.log().lastIndex() > lastIndex)
+        {
+            pace.onAppended(replica.log().lastIndex(), nowNs);
+        }
+        return count;
     }
 
     /** Shows the node's state to other threads. That does not count as work. */
@@ -358,9 +379,13 @@ public final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         return 0;
     }
 
-    /** Time until the next deadline, in nanoseconds. The duty cycle sleeps next. */
+    /** Time until the next deadline, in nanoseconds, or {@link WaitForWork#LOOK}. The duty cycle idles next. */
     public long sleepNs(final long maxNs)
     {
+        if (pace.isHolding())
+        {
+            return WaitForWork.LOOK;
+        }
         final long nowNs = clock.nanoTime();
         if (mayRest(nowNs))
         {

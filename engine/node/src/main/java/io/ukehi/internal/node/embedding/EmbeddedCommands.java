@@ -128,10 +128,16 @@ public final class EmbeddedCommands
         return sessionId;
     }
 
-    /** Any thread: length of the commands that the duty cycle has not taken yet, in bytes. */
+    /** Duty-cycle thread: length of the commands that it has not taken yet, in bytes. */
+    public int unreadLength()
+    {
+        return ring.size();
+    }
+
+    /** Any thread: as {@link #unreadLength()}, also while the ring is being freed. */
     public synchronized int queuedLength()
     {
-        return isClosed ? 0 : ring.size();
+        return isClosed ? 0 : unreadLength();
     }
 
     /** Any thread: as {@code UkehiNode.offer}. */
