@@ -4,6 +4,7 @@
     <formats><format>tar.gz</format></formats>
     <files>
         <file><source>../../ukehi</source><outputDirectory>bin</outputDirectory><fileMode>0755</fileMode></file>
+        <file><source>ukehi</source><fileMode>0755</fileMode></file>
         <file><source>../../LICENSE</source></file>
     </files>
     <fileSets>
