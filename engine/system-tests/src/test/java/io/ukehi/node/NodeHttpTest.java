@@ -90,6 +90,8 @@ class NodeHttpTest
                 assertTrue(value(metrics, "ukehi_disk_used_bytes") >= leader.context().segmentLength());
                 assertTrue(value(metrics, "ukehi_disk_free_bytes") <= value(metrics, "ukehi_disk_size_bytes"));
                 assertTrue(value(metrics, "ukehi_shared_memory_used_bytes") > 0);
+                assertEquals(DriverMode.INVOKER == leader.context().driverMode() ? 0 : 1,
+                    value(metrics, "ukehi_udp_offload_lost{cause=\"driver_mode\"}"));
                 if (isLeader)
                 {
                     assertTrue(value(metrics, "ukehi_commit_duration_seconds_count") >= 20);

@@ -11,7 +11,7 @@ import org.agrona.UnsafeApi;
  * Reflection would need another one, and so would a native call. A program that lacked it would only be slower, so
  * nobody would notice.
  * <p>
- * Another JDK may lack a member, so each caller must also work without it.
+ * Another JDK may lack a member, so each caller must also work without it. This class then logs a warning.
  */
 public final class JdkInternals
 {
@@ -30,7 +30,7 @@ public final class JdkInternals
         }
         catch (final ReflectiveOperationException ignore)
         {
-            return null;
+            return missing(owner, name);
         }
     }
 
@@ -40,12 +40,19 @@ public final class JdkInternals
         try
         {
             final Field field = Class.forName(owner).getDeclaredField(name);
-            return type.equals(field.getType().getName()) ? LOOKUP.unreflectVarHandle(field) : null;
+            return type.equals(field.getType().getName()) ? LOOKUP.unreflectVarHandle(field) : missing(owner, name);
         }
         catch (final ReflectiveOperationException ignore)
         {
-            return null;
+            return missing(owner, name);
         }
+    }
+
+    private static <T> T missing(final String owner, final String name)
+    {
+        System.getLogger("io.ukehi").log(System.Logger.Level.WARNING, "This JDK lacks " + owner + "#" + name +
+            ". Ukehi works without it, but may be slower, make garbage, or fail after an interrupt. Use JDK 25");
+        return null;
     }
 
     /** The JDK keeps a lookup for itself that may reach every member. */

@@ -19,9 +19,9 @@ import picocli.CommandLine.Mixin;
 /** {@code ukehi doctor --config FILE}: says what would keep a member from running well on this machine. */
 @Command(
     name = "doctor",
-    description = "Checks this machine for a member: settings, addresses, ports, round trips, certificates, disk, " +
-        "shared memory, limits and clock. Run it before the member's first start, as the member's user. Exit code 1 " +
-        "if the member would not start or could not be reached.")
+    description = "Checks this machine for a member: settings, addresses, ports, round trips, UDP offload, " +
+        "certificates, disk, shared memory, limits and clock. Run it before the member's first start, as the " +
+        "member's user. Exit code 1 if the member would not start or could not be reached.")
 final class DoctorCommand implements Callable<Integer>
 {
     @Mixin
@@ -40,6 +40,7 @@ final class DoctorCommand implements Callable<Integer>
         context.settingsWarnings().forEach(warning -> findings.add(Finding.warning("settings", warning)));
         Optional.ofNullable(config.warning()).ifPresent(warning -> findings.add(Finding.warning("settings", warning)));
         Addresses.check(context, findings);
+        findings.addAll(OffloadChecks.check(context));
         SecurityChecks.check(context, findings);
         final Path data = Path.of(context.dataDirectoryName());
         findings.add(Disk.check(data, 2L * context.segmentLength()));

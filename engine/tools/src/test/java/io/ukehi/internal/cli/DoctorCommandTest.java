@@ -2,6 +2,8 @@ package io.ukehi.internal.cli;
 
 import io.ukehi.internal.os.FreePorts;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -62,6 +64,16 @@ class DoctorCommandTest
     {
         final String text = run(0, self() + ",2=localhost:" + ports[2] + ":" + ports[3], directory);
         assertTrue(text.matches("(?s).*round trip to member 2: [0-9.]+ ms.*socket buffers: .* KiB.*"), text);
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void shouldWarnOfLostOffloadOnlyWhenTheDriverHasItsOwnThread() throws IOException
+    {
+        final String usual = run(0, self() + ",2=localhost:" + ports[2] + ":" + ports[3], directory);
+        assertTrue(usual.contains("ok       UDP offload: one system call sends many datagrams of 1216 bytes"), usual);
+        final String spinning = run(0, self(), directory, "ukehi.idle.strategy=BUSY_SPIN");
+        assertTrue(spinning.matches("(?s).*warning  UDP offload: .* is EMBEDDED. Set that to INVOKER.*"), spinning);
     }
 
     @Test

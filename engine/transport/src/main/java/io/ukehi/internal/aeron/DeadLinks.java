@@ -3,7 +3,7 @@ package io.ukehi.internal.aeron;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Aeron passes on the bare words of the operating system when a network link is down. This class explains them. */
+/** Aeron passes on the bare words of the operating system when a link is down or narrow. This explains them. */
 public final class DeadLinks
 {
     private static final Pattern REASON = Pattern.compile("Network is (unreachable|down)|No route to host");
@@ -17,6 +17,11 @@ public final class DeadLinks
     public static Throwable explain(final Throwable error)
     {
         final String text = String.valueOf(error.getMessage());
+        if (text.endsWith("Message too long"))
+        {
+            return new IllegalStateException("a router has refused a datagram as too long, so long datagrams travel " +
+                "in IP fragments, which is slower. Raise the MTU of the path, or lower -Daeron.mtu.length");
+        }
         final Matcher reason = REASON.matcher(text);
         if (!reason.find())
         {

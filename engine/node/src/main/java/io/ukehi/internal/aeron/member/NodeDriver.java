@@ -16,6 +16,7 @@ import io.ukehi.internal.aeron.driver.NamedDirectory;
 import io.ukehi.internal.aeron.driver.SteadyInvoker;
 import io.ukehi.internal.aeron.driver.WaitForWork;
 import io.ukehi.internal.aeron.encryption.DriverSecurity;
+import io.ukehi.internal.aeron.offload.OffloadLoss;
 import io.ukehi.internal.aeron.socket.DriverSockets;
 import io.ukehi.internal.aeron.stream.ClientStreams;
 import io.ukehi.internal.report.ErrorLog;
@@ -371,6 +372,17 @@ public final class NodeDriver implements AutoCloseable
     public String directoryName()
     {
         return directoryName;
+    }
+
+    /** Whether the driver sends datagrams one by one for this cause. Any thread; the answer may be a little old. */
+    public boolean hasLost(final OffloadLoss cause)
+    {
+        if (OffloadLoss.SYSTEM == cause)
+        {
+            return null != OffloadLoss.OF_SYSTEM;
+        }
+        final EmbeddedDriver driver = null == shared ? own : shared.latest();
+        return null == driver ? settings.isExternal() && OffloadLoss.DRIVER_MODE == cause : driver.hasLost(cause);
     }
 
     /** Whether there is a driver. Without one the node receives no messages. */

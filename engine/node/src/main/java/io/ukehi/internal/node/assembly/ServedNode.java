@@ -4,6 +4,7 @@ import io.ukehi.client.Outcome;
 import io.ukehi.codecs.client.AdminOperation;
 import io.ukehi.codecs.client.MessageHeaderDecoder;
 import io.ukehi.codecs.client.NodeRole;
+import io.ukehi.internal.aeron.offload.OffloadLoss;
 import io.ukehi.internal.aeron.encryption.DriverSecurity;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.http.DirectorySpace;
@@ -526,6 +527,18 @@ public record ServedNode(
                 validity.isRenewalDue(Instant.now()) ? 1 : 0);
         }
         measureSpace(metrics);
+        measureOffload(metrics);
+    }
+
+    private void measureOffload(final Metrics metrics)
+    {
+        final Map<String, Double> losses = new LinkedHashMap<>();
+        for (final OffloadLoss cause : OffloadLoss.values())
+        {
+            losses.put(cause.name().toLowerCase(Locale.ROOT), aeron.driver.hasLost(cause) ? 1.0 : 0.0);
+        }
+        metrics.gauges("ukehi_udp_offload_lost",
+            "1 while this cause makes the member send datagrams one by one, which is slower", "cause", losses);
     }
 
     private void measureSpace(final Metrics metrics)

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.aeron.exceptions.AeronEvent;
 import io.ukehi.internal.aeron.DeadLinks;
 import io.ukehi.internal.report.ErrorLog;
+import java.io.UncheckedIOException;
+import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,5 +66,12 @@ class LinkErrorsTest
         errors.onError(event);
         assertTrue(told.getFirst().startsWith("this machine cannot send to 10.0.0.2:9001 (Network is unreachable)"));
         assertNull(DeadLinks.explain(event).getCause());
+    }
+
+    @Test
+    void shouldNameTheRemedyWhenARouterRefusesALongDatagram()
+    {
+        errors.onError(new UncheckedIOException(new SocketException("Message too long")));
+        assertTrue(told.getFirst().endsWith("lower -Daeron.mtu.length"), told::toString);
     }
 }

@@ -1,6 +1,6 @@
 package io.ukehi.internal.aeron.driver;
 
-import io.aeron.driver.MediaDriver;
+import io.ukehi.internal.aeron.NetworkException;
 import io.ukehi.internal.aeron.encryption.DriverSecurity;
 import io.ukehi.internal.aeron.socket.DriverSockets;
 import io.ukehi.internal.shm.DriverDirectory;
@@ -52,9 +52,19 @@ final class DriverHost implements AutoCloseable
     {
         this.security = security;
         driver = new EmbeddedDriver(
-            new MediaDriver.Context().counterValuesBufferLength(SharedHosts.COUNTERS_LENGTH),
+            EmbeddedDriver.newContext().counterValuesBufferLength(SharedHosts.COUNTERS_LENGTH)
+                .errorHandler(DriverHost::logLostOffload),
             directory, isHidden, null, null != sleeper,
             new DriverSockets(sleeper).securedBy(security).onStream(this::onStream), threads);
+    }
+
+    /** The driver belongs to no single client's error handler. Clients notice its other errors by their effects. */
+    private static void logLostOffload(final Throwable error)
+    {
+        if (error instanceof NetworkException)
+        {
+            System.getLogger("io.ukehi.client").log(System.Logger.Level.WARNING, error.getMessage());
+        }
     }
 
     /**

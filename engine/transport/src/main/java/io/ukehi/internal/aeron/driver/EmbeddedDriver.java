@@ -7,6 +7,8 @@ import io.aeron.driver.status.SystemCounterDescriptor;
 import io.ukehi.internal.aeron.DriverSettings;
 import io.ukehi.internal.aeron.NetworkException;
 import io.ukehi.internal.aeron.SharedMemory;
+import io.ukehi.internal.aeron.offload.DatagramLength;
+import io.ukehi.internal.aeron.offload.OffloadLoss;
 import io.ukehi.internal.aeron.socket.DriverSockets;
 import io.ukehi.internal.aeron.stream.BrokenStreams;
 import io.ukehi.internal.aeron.stream.StreamMarks;
@@ -128,6 +130,12 @@ public final class EmbeddedDriver implements AutoCloseable
         invoked = isInvoked ? sockets.invokedBy(invoker, invoker.only(agents.sender)) : null;
     }
 
+    /** Aeron's settings, but with Ukehi's length of datagrams. */
+    static MediaDriver.Context newContext()
+    {
+        return new MediaDriver.Context().mtuLength(DatagramLength.chosen());
+    }
+
     private AutoCloseable start(final MediaDriver.Context context, final boolean isInvoked)
     {
         final AtomicCounter errorCount = context.systemCounters().get(SystemCounterDescriptor.ERRORS);
@@ -188,7 +196,7 @@ public final class EmbeddedDriver implements AutoCloseable
         final DriverDirectory directory = takeDirectory(settings, name, lengthPerPeer);
         try
         {
-            final MediaDriver.Context context = SharedMemory.limit(new MediaDriver.Context(), settings.sessionLimit());
+            final MediaDriver.Context context = SharedMemory.limit(newContext(), settings.sessionLimit());
             final boolean isMember = settings.owner().isMember();
             if (isMember)
             {
@@ -284,6 +292,16 @@ public final class EmbeddedDriver implements AutoCloseable
     public int flush()
     {
         return null == invoked ? 0 : invoked.flush();
+    }
+
+    /** Whether this driver sends datagrams one by one for a cause of its own or of a path. Any thread. */
+    public boolean hasLost(final OffloadLoss cause)
+    {
+        if (null == invoked || DriverSockets.hasOtherSockets())
+        {
+            return OffloadLoss.DRIVER_MODE == cause;
+        }
+        return invoked.offload.has(cause);
     }
 
     private void onWork()

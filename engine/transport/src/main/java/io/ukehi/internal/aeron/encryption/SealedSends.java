@@ -222,6 +222,12 @@ public final class SealedSends
         }
 
         @Override
+        public void onLongWrite(final int length, final IOException refusal)
+        {
+            next.onLongWrite(length, refusal);
+        }
+
+        @Override
         public int overhead()
         {
             return DatagramKey.OVERHEAD;

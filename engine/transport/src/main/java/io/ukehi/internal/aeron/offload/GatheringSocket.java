@@ -37,6 +37,16 @@ public final class GatheringSocket
         /** Reports why a datagram could not be sent. */
         void onRefused(IOException reason);
 
+        /**
+         * Tells the outcome of a write while the kernel was to split long ones.
+         *
+         * @param length  of each datagram, with the {@link #overhead()}.
+         * @param refusal null if the kernel has taken the write.
+         */
+        default void onLongWrite(final int length, final IOException refusal)
+        {
+        }
+
         /** The most bytes that it adds to each datagram. */
         default int overhead()
         {
@@ -153,13 +163,19 @@ public final class GatheringSocket
         {
             if (split(datagramLength))
             {
-                return write(termBuffer);
+                final int sent = write(termBuffer);
+                if (sent > 0)
+                {
+                    socket.onLongWrite(datagramLength + socket.overhead(), null);
+                }
+                return sent;
             }
         }
-        catch (final IOException ignore)
+        catch (final IOException ex)
         {
             // The path takes only shorter datagrams, or its device cannot split. Any other reason concerns each
             // datagram, and is reported then.
+            socket.onLongWrite(datagramLength + socket.overhead(), ex);
         }
         pauseCount = PAUSE_COUNT;
         split(0);
@@ -180,8 +196,10 @@ public final class GatheringSocket
         {
             pauseCount = PAUSE_COUNT;
             // While the option is set, the kernel makes no IP fragments for a narrow path.
-            if (0 != splitLength && split(0))
+            final int length = splitLength;
+            if (0 != length && split(0))
             {
+                socket.onLongWrite(length + socket.overhead(), ex);
                 return sendAlone(datagram);
             }
             socket.onRefused(ex);

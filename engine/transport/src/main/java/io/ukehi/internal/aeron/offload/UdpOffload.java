@@ -4,7 +4,10 @@ import io.aeron.driver.Configuration;
 import io.ukehi.internal.os.JdkInternals;
 import io.ukehi.internal.os.Platform;
 import java.io.FileDescriptor;
+import java.io.IOException;
 import java.lang.invoke.MethodHandle;
+import java.net.Inet4Address;
+import java.net.InetAddress;
 import java.nio.channels.DatagramChannel;
 
 /**
@@ -25,12 +28,20 @@ public final class UdpOffload
     /** What a receiving driver reads at once, in bytes. */
     public static final int MAX_LENGTH = Configuration.MAX_UDP_PAYLOAD_LENGTH;
 
+    public static final int UNKNOWN_MTU = -1;
+
+    private static final int LEVEL_IP = 0;
+    private static final int IP_MTU = 14;
+    private static final int LEVEL_IPV6 = 41;
+    private static final int IPV6_MTU = 24;
     private static final int LEVEL_UDP = 17;
     private static final int UDP_SEGMENT = 103;
     private static final int UDP_GRO = 104;
 
     private static final MethodHandle SET_OPTION = JdkInternals.method("sun.nio.ch.Net", "setIntOption0",
         FileDescriptor.class, boolean.class, int.class, int.class, int.class, boolean.class);
+    private static final MethodHandle GET_OPTION = JdkInternals.method("sun.nio.ch.Net", "getIntOption0",
+        FileDescriptor.class, boolean.class, int.class, int.class);
     private static final MethodHandle DESCRIPTOR = JdkInternals.method("sun.nio.ch.SelChImpl", "getFD");
 
     private UdpOffload()
@@ -40,6 +51,41 @@ public final class UdpOffload
     public static boolean isAvailable()
     {
         return Platform.IS_LINUX && null != SET_OPTION && null != DESCRIPTOR;
+    }
+
+    /** Tries both options on a socket that sends nothing. */
+    static boolean isInKernel()
+    {
+        try (DatagramChannel channel = DatagramChannel.open())
+        {
+            return split(channel, DatagramLength.DEFAULT) && join(channel);
+        }
+        catch (final IOException ignore)
+        {
+            // A process without a free descriptor learns nothing against the kernel.
+            return true;
+        }
+    }
+
+    /** What the kernel knows of the MTU of the path from a connected socket to its host, or {@link #UNKNOWN_MTU}. */
+    public static int pathMtu(final DatagramChannel channel, final InetAddress host)
+    {
+        if (!isAvailable() || null == GET_OPTION)
+        {
+            return UNKNOWN_MTU;
+        }
+        try
+        {
+            final boolean isV4 = host instanceof Inet4Address;
+            final FileDescriptor descriptor = (FileDescriptor)DESCRIPTOR.invoke(channel);
+            return (int)GET_OPTION.invokeExact(
+                descriptor, false, isV4 ? LEVEL_IP : LEVEL_IPV6, isV4 ? IP_MTU : IPV6_MTU);
+        }
+        catch (final Throwable ignore)
+        {
+            // The socket has no route.
+            return UNKNOWN_MTU;
+        }
     }
 
     /**

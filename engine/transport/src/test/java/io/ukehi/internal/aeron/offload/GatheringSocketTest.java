@@ -28,6 +28,7 @@ class GatheringSocketTest
     private final ByteBuffer received = ByteBuffer.allocateDirect(UdpOffload.MAX_LENGTH);
     private final List<Integer> writes = new ArrayList<>();
     private final List<IOException> refusals = new ArrayList<>();
+    private final List<String> longWrites = new ArrayList<>();
     private final List<GatheringSocket> waiting = new ArrayList<>();
     private DatagramChannel receiver;
     private DatagramChannel channel;
@@ -83,6 +84,12 @@ class GatheringSocketTest
         {
             splitLength = canSplit ? length : 0;
             return canSplit && UdpOffload.split(channel, length);
+        }
+
+        @Override
+        public void onLongWrite(final int length, final IOException refusal)
+        {
+            longWrites.add(length + (null == refusal ? " taken" : " refused"));
         }
 
         @Override
@@ -232,6 +239,7 @@ class GatheringSocketTest
         assertTrue(socket.flush());
         assertEquals(List.of(LENGTH, LENGTH, length), receive(0));
         assertEquals(List.of(), refusals);
+        assertEquals(List.of(LENGTH + " taken", LENGTH + " refused"), longWrites);
     }
 
     @Test
@@ -247,6 +255,7 @@ class GatheringSocketTest
             sendTwo(LENGTH);
         }
         assertEquals(2 * LENGTH, writes.getLast());
+        assertEquals(List.of(LENGTH + " refused", LENGTH + " taken"), longWrites);
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.internal.aeron.driver.SteadyInvoker;
+import io.ukehi.internal.aeron.offload.UdpOffload;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
 import org.junit.jupiter.api.Test;
@@ -52,7 +53,7 @@ class InvokedDriverTest
     {
         driver.left = Integer.MAX_VALUE;
         assertTrue(invoked.invoke() > 10 * MTU);
-        assertTrue(driver.cycles <= 50, () -> "cycles " + driver.cycles);
+        assertTrue(driver.cycles <= UdpOffload.MAX_DATAGRAMS, () -> "cycles " + driver.cycles);
     }
 
     @Test
