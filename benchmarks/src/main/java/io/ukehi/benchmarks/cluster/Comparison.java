@@ -5,6 +5,7 @@ import static io.aeron.driver.Configuration.MTU_LENGTH_DEFAULT;
 
 import io.aeron.AeronVersion;
 import io.ukehi.benchmarks.OtherRelease;
+import io.ukehi.internal.aeron.offload.DatagramLength;
 import io.ukehi.internal.cli.common.SecondsConverter;
 import io.ukehi.internal.cli.common.StopSignal;
 import io.ukehi.internal.cli.load.LoadGenerator;
@@ -31,8 +32,7 @@ import picocli.CommandLine.Option;
     name = "compare",
     description = "Compares the highest synced rate of Ukehi with its defaults and of a tuned Aeron Cluster, and " +
         "their latencies by rate, in alternating turns. Each member is a process.",
-    footer = "%nThe headline is Ukehi, whose datagrams have 1,408 bytes, beside Aeron Cluster with 64 KiB.%n" +
-        "Flags -Daeron.* and -Dagrona.* in UKEHI_JAVA_OPTS change the settings of Aeron Cluster alone.",
+    footer = "%nFlags -Daeron.* and -Dagrona.* in UKEHI_JAVA_OPTS change the settings of Aeron Cluster alone.",
     mixinStandardHelpOptions = true,
     sortOptions = false,
     showDefaultValues = true)
@@ -63,10 +63,10 @@ final class Comparison implements Callable<Integer>
 
     @Option(names = "--systems", split = ",",
         defaultValue = "ukehi," + UkehiSystem.IPC + "," + EmbeddedSystem.TITLE + "," + FloorSystem.TITLE,
-        description = "The systems that take turns with Aeron Cluster. The ways in are ukehi, and ukehi-WAY for ipc, " +
-            "async, typed, relay, gateway, embedded, reads and subscriber. Each has security if its name ends with " +
-            UkehiSystem.SECURE_SUFFIX + ". " + BookSystem.TITLE + " stands alone: with it, all sides run an order " +
-            "book instead of the echo.")
+        description = "The systems that take turns with Aeron Cluster. The ways in are ukehi, and ukehi-WAY for " +
+            "default, ipc, async, typed, relay, gateway, embedded, reads and subscriber. Each has security if its " +
+            "name ends with " + UkehiSystem.SECURE_SUFFIX + ". " + BookSystem.TITLE + " stands alone: with it, all " +
+            "sides run an order book instead of the echo.")
     private List<String> systems;
 
     @Option(names = "--aeron", split = ",", paramLabel = "KIND",
@@ -315,9 +315,9 @@ final class Comparison implements Callable<Integer>
     private void printSettings(final AeronTuning tuning, final List<String> own, final List<List<String>> tuned)
     {
         System.out.printf(Locale.ROOT, "%s%nUkehi has its defaults, with the durability BATCH and datagrams of " +
-            "%,d bytes. Its %s fragmentLimit(256).%nIts JVMs have the default collector, " +
-            "the flag that Agrona needs, and these:%n",
-            job(tuning), MTU_LENGTH_DEFAULT,
+            "%,d bytes.%nIts %s fragmentLimit(256), but not in " + UkehiSystem.DEFAULT + ".%n" +
+            "Its JVMs have the default collector, the flag that Agrona needs, and these:%n",
+            job(tuning), DatagramLength.chosen(),
             1 == clients ? "polled client has useDriverInvoker(true) and" : clients + " clients have");
         own.forEach(flag -> System.out.println("  " + flag));
         if (null != otherEngine)

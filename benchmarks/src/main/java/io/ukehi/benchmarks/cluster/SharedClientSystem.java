@@ -60,8 +60,8 @@ record SharedClientSystem(String title) implements EchoSystem
     {
         return new LeaderWatch(ukehi().writerContext(settings), () ->
         {
-            final AsyncClient client =
-                AsyncClient.connect(ukehi().writerContext(settings).fragmentLimit(new ClientContext().fragmentLimit()));
+            final AsyncClient client = AsyncClient.connect(
+                ukehi().writerContext(settings).fragmentLimit((int)ClientContext.FRAGMENT_LIMIT_DEFAULT));
             final TypedClient<Note, Note, Note> typed =
                 new TypedClient<>(client, Codecs.of(Note.class, Note.class, Note.class));
             return new Threads(client, ukehi().is(TYPED) ?

@@ -52,7 +52,7 @@ final class Systems implements Iterable<String>
     {
         return switch (UkehiSystem.withoutSecurity(name))
         {
-            case UkehiSystem.IPC, UkehiSystem.READS, UkehiSystem.SUBSCRIBER ->
+            case UkehiSystem.DEFAULT, UkehiSystem.IPC, UkehiSystem.READS, UkehiSystem.SUBSCRIBER ->
                 new UkehiSystem(name, Threading.NODE_THREAD);
             case SharedClientSystem.ASYNC, SharedClientSystem.TYPED -> new SharedClientSystem(name);
             case BridgedSystem.DIRECT, BridgedSystem.GATEWAY -> new BridgedSystem(name);

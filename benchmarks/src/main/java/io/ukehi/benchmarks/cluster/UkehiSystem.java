@@ -41,6 +41,9 @@ record UkehiSystem(String title, Threading threading, boolean isPushing) impleme
     static final String SECURE_SUFFIX = "-secure";
     static final String SECURE = "ukehi" + SECURE_SUFFIX;
 
+    /** The title of the system whose client has the default settings, and so a thread for its media driver. */
+    static final String DEFAULT = "ukehi-default";
+
     /** The title of the system whose client sends linearizable reads instead of commands. */
     static final String READS = "ukehi-reads";
 
@@ -270,6 +273,10 @@ record UkehiSystem(String title, Threading threading, boolean isPushing) impleme
     private ClientContext context(final ClusterSettings settings, final Drivers.Connection connection)
     {
         final ClientContext context = is(IPC) ? clientContext(settings) : writerContext(settings);
+        if (is(DEFAULT))
+        {
+            return context.fragmentLimit((int)ClientContext.FRAGMENT_LIMIT_DEFAULT);
+        }
         if (NodeSystem.TITLE.equals(title))
         {
             context.clusterId(EchoStateMachine.CLUSTER_ID);
