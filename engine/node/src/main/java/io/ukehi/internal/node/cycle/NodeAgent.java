@@ -156,13 +156,15 @@ public final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         this.counters = counters;
         this.nodeEvents = nodeEvents;
         this.commands = commands;
-        pace = new EmbeddedPace(commands::unreadLength);
         this.requests = requests;
         this.keepAlive = keepAlive;
         this.clock = clock;
         this.dropCount = dropCount;
         this.onBusy = onBusy;
         name = PartSettings.of(context).threadName();
+        // A program that invokes the node may pause after any cycle.
+        final boolean isInvoked = context.useAgentInvoker();
+        pace = new EmbeddedPace(commands::unreadLength, () -> isInvoked || !requests.isEmpty() || !tasks.isEmpty());
         isTakingTurns = PartSettings.of(context).layout().isWaiting() || context.useAgentInvoker();
         events = member.events;
         replica = member.replica;

@@ -1,6 +1,7 @@
 package io.ukehi.internal.node.embedding;
 
 import io.ukehi.internal.bounded.SendPace;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 
 /**
@@ -14,15 +15,21 @@ public final class EmbeddedPace
 
     private final SendPace pace = new SendPace();
     private final IntSupplier queuedLength;
+    private final BooleanSupplier isUrgent;
     private long term = NOT_LEADING;
     /** The last of the program's commands that the log has got in this term. */
     private long appendedIndex;
     private boolean isHolding;
 
-    /** @param queuedLength the bytes of the commands in the ring. */
-    public EmbeddedPace(final IntSupplier queuedLength)
+    /**
+     * @param queuedLength the bytes of the commands in the ring.
+     * @param isUrgent     whether they must not wait, because something would overtake them, or the next cycle may be
+     *                     late.
+     */
+    public EmbeddedPace(final IntSupplier queuedLength, final BooleanSupplier isUrgent)
     {
         this.queuedLength = queuedLength;
+        this.isUrgent = isUrgent;
     }
 
     /** Once in each cycle. Returns whether the cycle must leave the commands to a later one. */
@@ -37,7 +44,7 @@ public final class EmbeddedPace
         pace.onPoll(appliedIndex + 1, nowNs);
         // The program's threads keep writing the ring's length, so reading it is the last resort.
         final int length = appliedIndex < appendedIndex && pace.waitNs(0, nowNs) > 0 ? queuedLength.getAsInt() : 0;
-        isHolding = length > 0 && pace.waitNs(length, nowNs) > 0;
+        isHolding = length > 0 && pace.waitNs(length, nowNs) > 0 && !isUrgent.getAsBoolean();
         return isHolding;
     }
 

@@ -121,6 +121,12 @@ public final class EmbeddedRequests
         }
     }
 
+    /** Duty-cycle thread: whether no request waits. */
+    public boolean isEmpty()
+    {
+        return queue.isEmpty();
+    }
+
     /** Duty-cycle thread: passes requests on, up to a limit. Returns their number. */
     public int poll(final Replica replica, final NodeAdmin admin, final int limit)
     {

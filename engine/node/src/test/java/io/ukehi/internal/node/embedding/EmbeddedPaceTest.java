@@ -15,7 +15,8 @@ class EmbeddedPaceTest
     private static final long LATE_NS = 100 * SendPace.MAX_GAP_NS;
 
     private int queuedLength = 64;
-    private final EmbeddedPace pace = new EmbeddedPace(() -> queuedLength);
+    private boolean isUrgent;
+    private final EmbeddedPace pace = new EmbeddedPace(() -> queuedLength, () -> isUrgent);
     private long lastIndex;
 
     EmbeddedPaceTest()
@@ -37,6 +38,13 @@ class EmbeddedPaceTest
     {
         assertTrue(pace.holds(TERM, 1, LATE_NS + SendPace.MAX_GAP_NS - 1) && pace.isHolding());
         assertFalse(pace.holds(TERM, 1, LATE_NS + SendPace.MAX_GAP_NS) || pace.isHolding());
+    }
+
+    @Test
+    void shouldHoldNothingWhenTheCommandsAreUrgent()
+    {
+        isUrgent = true;
+        assertFalse(pace.holds(TERM, 1, LATE_NS));
     }
 
     @Test
