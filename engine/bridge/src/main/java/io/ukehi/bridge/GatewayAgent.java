@@ -117,7 +117,7 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
             workCount += count;
         }
         // The members then hold the service back, as Aeron's back pressure does.
-        workCount += isWaitingForClient ? 0 : link.poll();
+        workCount += isWaitingForClient ? parts.client.flush() : link.poll();
         isWaitingForClient = false;
         parts.afterPoll();
         if (null != link.problem() || parts.aeron.isClosed())

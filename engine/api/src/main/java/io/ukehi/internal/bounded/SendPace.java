@@ -24,6 +24,8 @@ public final class SendPace
     private static final int GAPS_IN_TRIP = 4;
     /** Each round trip takes one part in this many from the gap. */
     private static final int SHRINK_DIVISOR = 16;
+    /** The shortest round trip follows longer ones slowly, because the cluster may become slower for good. */
+    private static final int FORGET_DIVISOR = 4096;
     private static final long NONE = 0;
     private static final long UNKNOWN_NS = Long.MAX_VALUE / 4;
 
@@ -80,7 +82,7 @@ public final class SendPace
         else
         {
             timedNumber = NONE;
-            shortestNs = Math.clamp(tripNs, 0, shortestNs);
+            shortestNs = Math.clamp(tripNs, 0, shortestNs + Math.max(0, tripNs - shortestNs) / FORGET_DIVISOR);
             gapNs = Math.clamp(limitNs, 0, gapNs - Math.ceilDiv(gapNs, SHRINK_DIVISOR));
         }
     }

@@ -76,9 +76,11 @@ class SendPaceTest
     @CsvSource({"7", "20", "60"})
     void shouldKeepTheQueueShortWhenBlocksCostMoreThanTheTimeBetweenPolls(final long blockUs)
     {
-        run(POLL_US, 30, blockUs, 100);
-        mostInFlight = 0;
-        run(POLL_US, 30, blockUs, 100);
+        for (int i = 0; i < 20; i++)
+        {
+            mostInFlight = 0;
+            run(POLL_US, 30, blockUs, 100);
+        }
         assertTrue(mostInFlight * POLL_US < 5 * (160 + blockUs), mostInFlight + " in flight");
     }
 
@@ -101,6 +103,18 @@ class SendPaceTest
         answered = sent;
         pace.reset();
         run(POLL_US, 1000, 1, 100);
+        assertEquals(0, heldCount);
+    }
+
+    @Test
+    void shouldHoldNothingAgainWhenTheClusterHasLongBeenSlowerButKeepsUp()
+    {
+        run(POLL_US, 30, 1, 100);
+        for (int i = 0; i < 20; i++)
+        {
+            heldCount = 0;
+            run(POLL_US, 300, 1, 100);
+        }
         assertEquals(0, heldCount);
     }
 

@@ -134,7 +134,7 @@ public final class Streams
                 subscription.isOfSession = subscription.source.isOfSession(buffer, offset, length);
                 removeIf(old -> subscription.isOfSession && old.isOfSession && old.clientId == clientId);
                 subscriptions.add(subscription);
-                logCount += SourceKind.LOG == kind ? 1 : 0;
+                logCount += isOfLog(subscription) ? 1 : 0;
             }
             else
             {
@@ -313,11 +313,16 @@ public final class Streams
         return 0 == count && subscription.sentBytes > before ? 1 : count;
     }
 
+    private boolean isOfLog(final StreamSubscription subscription)
+    {
+        return subscription.source == sources.get(SourceKind.LOG);
+    }
+
     private void remove(final int place)
     {
         final StreamSubscription removed = subscriptions.get(place);
         ArrayListUtil.fastUnorderedRemove(subscriptions, place);
-        logCount -= removed.source == sources.get(SourceKind.LOG) ? 1 : 0;
+        logCount -= isOfLog(removed) ? 1 : 0;
         removed.close();
         removed.source.onClosed(removed);
         if (removed.loan.isSlow())

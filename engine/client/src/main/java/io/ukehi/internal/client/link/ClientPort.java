@@ -79,7 +79,7 @@ public interface ClientPort extends AutoCloseable
     void onWork();
 
     /**
-     * After each poll. If it has held commands, {@link #idleStrategy()} must return by the time at which they are due.
+     * After each poll. If it has held commands, the port's own {@link #idleStrategy()} must return when they are due.
      *
      * @param ns until then; 0 if it has held none.
      */
