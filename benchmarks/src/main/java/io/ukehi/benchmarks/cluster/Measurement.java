@@ -1,7 +1,6 @@
 package io.ukehi.benchmarks.cluster;
 
 import io.ukehi.benchmarks.Turns;
-import io.ukehi.internal.cli.load.MachineFigures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -28,10 +27,11 @@ record Measurement(Rate rate, List<Entrant> entrants, Turns<Side.Turn> turns)
     /** Why the figures of a side must be read with care. */
     enum Flaw
     {
-        MISSED("rate missed", "The side did not keep up: it answered less than 95 % of the rate, left commands " +
+        MISSED("rate missed", "The side did not keep up: it answered less than 99 % of the rate, left commands " +
             "unanswered, or kept changing its leader. Its latency would grow with longer turns."),
         COMPILERS("compilers", "The compilers took 5 % of a CPU or more, so the side was not warm: raise --warmup."),
-        STALLS("stalls", MachineFigures.SPOILT_NOTE.substring(2));
+        STALLS("stalls", "This machine stood still, which sets the p99.9, and from 1 % of the time on the p99 too. " +
+            "A host, a CPU limit or too many busy threads can cause that.");
 
         private final String mark;
         private final String reason;
@@ -48,7 +48,8 @@ record Measurement(Rate rate, List<Entrant> entrants, Turns<Side.Turn> turns)
         }
     }
 
-    private static final double REACHED_SHARE = 0.95;
+    private static final double REACHED_SHARE = 0.99;
+    private static final double STILL_SHARE = 0.001;
     private static final double BUSY_COMPILER_SHARE = 0.05;
 
     List<Flaw> flaws(final int side)
@@ -59,7 +60,7 @@ record Measurement(Rate rate, List<Entrant> entrants, Turns<Side.Turn> turns)
             case MISSED -> turns.median(side, turn -> turn.isWhole() ? turn.perSecond() : 0) <
                 REACHED_SHARE * perSecond;
             case COMPILERS -> turns.median(side, Side.Turn::compilerShare) >= BUSY_COMPILER_SHARE;
-            case STALLS -> turns.median(side, Side.Turn::stillShare) >= MachineFigures.SPOILING_SHARE;
+            case STALLS -> turns.median(side, Side.Turn::stillShare) >= STILL_SHARE;
         }).toList();
     }
 

@@ -68,8 +68,12 @@ final class RateChart
         lines.values().forEach(line -> line.removeIf(point -> 0 == point.latenciesNs()[0]));
         lines.values().forEach(line -> line.sort(Comparator.comparingInt(Point::perSecond)));
         points = lines.values().stream().flatMap(List::stream).toList();
-        slowest = Math.log10(points.stream().mapToInt(Point::perSecond).min().orElse(1)) - MARGIN;
-        fastest = Math.log10(points.stream().mapToInt(Point::perSecond).max().orElse(1)) + MARGIN;
+        final double least = Math.log10(points.stream().mapToInt(Point::perSecond).min().orElse(1));
+        final double most = Math.log10(points.stream().mapToInt(Point::perSecond).max().orElse(1));
+        // Even the axis of a single rate needs a label, and labels are up to 0.4 powers of ten apart.
+        final double margin = Math.max(MARGIN, 0.2 - (most - least) / 2);
+        slowest = least - margin;
+        fastest = most + margin;
         final DoubleSummaryStatistics range =
             points.stream().flatMapToDouble(point -> DoubleStream.of(point.latenciesNs())).summaryStatistics();
         lowest = points.isEmpty() ? 3 : (int)Math.log10(range.getMin());
@@ -84,8 +88,7 @@ final class RateChart
             {
                 case MISSED -> "At a hollow point, the side did not keep up with the rate.";
                 case COMPILERS -> "The JVM's compilers were still busy at some points.";
-                case STALLS -> "The machine stood still for 1 % of the time or more at some points, which sets their " +
-                    "p99 and p99.9.";
+                case STALLS -> "The machine stood still at some points, which sets their p99.9, and may set their p99.";
             }).toList();
         final int notesTop = top + PANEL_HEIGHT + 3 * LINE_HEIGHT;
         final Svg svg = new Svg(WIDTH, notesTop + notes.size() * LINE_HEIGHT);
