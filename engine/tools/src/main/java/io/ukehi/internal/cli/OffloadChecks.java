@@ -3,6 +3,8 @@ package io.ukehi.internal.cli;
 import io.ukehi.internal.aeron.offload.DatagramLength;
 import io.ukehi.internal.aeron.offload.OffloadLoss;
 import io.ukehi.internal.aeron.offload.UdpOffload;
+import io.ukehi.internal.aeron.socket.DriverSockets;
+import io.ukehi.internal.settings.SecuritySetting;
 import io.ukehi.node.DriverMode;
 import io.ukehi.node.MemberAddress;
 import io.ukehi.node.NodeContext;
@@ -42,6 +44,15 @@ final class OffloadChecks
         {
             return List.of("Ukehi does not use it while " + NodeContext.DRIVER_MODE_PROP_NAME + " is " + mode +
                 ". Set that to INVOKER for the highest throughput");
+        }
+        if (DriverSockets.hasOtherSockets())
+        {
+            return List.of("Ukehi does not use it while Aeron's properties name other suppliers of channel endpoints");
+        }
+        final String problem = DatagramLength.problem(SecuritySetting.isOn(context.securityDirectoryName()));
+        if (null != problem)
+        {
+            return List.of(problem);
         }
         return context.memberAddresses().stream().filter(member -> member.id() != context.memberId())
             .map(OffloadChecks::misfit).filter(Objects::nonNull).distinct().toList();

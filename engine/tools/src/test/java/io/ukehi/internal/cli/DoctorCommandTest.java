@@ -68,6 +68,22 @@ class DoctorCommandTest
 
     @Test
     @EnabledOnOs(OS.LINUX)
+    void shouldWarnOfLostOffloadWhenTheDatagramsAreTooShort() throws IOException
+    {
+        System.setProperty("aeron.mtu.length", "992");
+        try
+        {
+            final String said = run(0, self(), directory);
+            assertTrue(said.contains("warning  UDP offload: -Daeron.mtu.length is 992, but"), said);
+        }
+        finally
+        {
+            System.clearProperty("aeron.mtu.length");
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
     void shouldWarnOfLostOffloadOnlyWhenTheDriverHasItsOwnThread() throws IOException
     {
         final String usual = run(0, self() + ",2=localhost:" + ports[2] + ":" + ports[3], directory);

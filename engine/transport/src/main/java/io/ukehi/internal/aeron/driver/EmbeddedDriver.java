@@ -301,7 +301,8 @@ public final class EmbeddedDriver implements AutoCloseable
         {
             return OffloadLoss.DRIVER_MODE == cause;
         }
-        return invoked.offload.has(cause);
+        return OffloadLoss.SHORT_DATAGRAMS == cause ?
+            null != DatagramLength.problem(null != invoked.security) : invoked.offload.has(cause);
     }
 
     private void onWork()

@@ -2,6 +2,7 @@ package io.ukehi.internal.aeron.offload;
 
 import io.aeron.driver.Configuration;
 import io.aeron.logbuffer.FrameDescriptor;
+import io.ukehi.internal.security.DatagramKey;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 
@@ -29,6 +30,18 @@ public final class DatagramLength
     public static int chosen()
     {
         return null == System.getProperty(Configuration.MTU_LENGTH_PROP_NAME) ? DEFAULT : Configuration.mtuLength();
+    }
+
+    /** Why datagrams of the {@link #chosen()} length are not gathered on any path; null if they are. */
+    public static String problem(final boolean isSecured)
+    {
+        final String setting = "-D" + Configuration.MTU_LENGTH_PROP_NAME + " is " + chosen();
+        if (0 != chosen() % FrameDescriptor.FRAME_ALIGNMENT)
+        {
+            return setting + ", but Aeron takes only a multiple of " + FrameDescriptor.FRAME_ALIGNMENT;
+        }
+        final int least = GatheringSocket.MIN_LENGTH + (isSecured ? DatagramKey.OVERHEAD : 0);
+        return chosen() < least ? setting + ", but a datagram below " + least + " bytes is sent alone" : null;
     }
 
     /** Returns the cause and the remedy if such datagrams do not fit the path to a host, and otherwise null. */

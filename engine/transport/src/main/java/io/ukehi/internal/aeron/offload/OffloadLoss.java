@@ -11,6 +11,8 @@ public enum OffloadLoss
     DRIVER_MODE,
     /** The datagrams are too long for the path to some host. */
     NARROW_PATH,
+    /** The user has set a length of datagrams below {@link GatheringSocket#MIN_LENGTH}. */
+    SHORT_DATAGRAMS,
     /** The kernel refuses long writes to some host for another reason, mostly because of the network device. */
     DEVICE;
 
