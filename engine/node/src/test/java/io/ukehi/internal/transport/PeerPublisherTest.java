@@ -83,7 +83,7 @@ class PeerPublisherTest
     {
         publisher.send(heartbeat(TO_ID, 0x0102_0304L, 5, 6));
         final String expected =
-            "4000" + "0500" + "0100" + "0001" + // block of 64 bytes, template 5, schema 1, version 256
+            "4000" + "0500" + "0100" + "0101" + // block of 64 bytes, template 5, schema 1, version 257
             checksum() +
             "03000000" + "8877665544332211" + "01000000" + "02000000" +
             "0403020100000000" + "0500000000000000" + "0600000000000000" +
