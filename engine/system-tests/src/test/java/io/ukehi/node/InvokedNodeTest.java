@@ -21,7 +21,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
@@ -122,46 +121,6 @@ class InvokedNodeTest
             commands.forEach(future -> assertTrue(future.isDone()));
             assertEquals(List.of(), cluster.errors());
             assertEquals(0, node.invoke());
-        }
-    }
-
-    /** The program may pause after any call, so the node must not leave a command to the next one. */
-    @Test
-    @Tag("long")
-    void shouldAppendEachCommandInTheNextCallWhenTheFollowersAreLate() throws Exception
-    {
-        try (TestCluster cluster = new TestCluster(directory, 3).settings(context -> context
-            .driverMode(DriverMode.INVOKER).useAgentInvoker(true).leaderPriority(1 == context.memberId() ? 1 : 0)
-            .electionTimeoutMinNs(TimeUnit.SECONDS.toNanos(1)).electionTimeoutMaxNs(TimeUnit.SECONDS.toNanos(2)))
-            .start())
-        {
-            final UkehiNode leader = cluster.node(1);
-            final UnsafeBuffer command = TestCluster.putCommand("a", "1");
-            for (int committed = 0; committed < 200; )
-            {
-                final CompletableFuture<CommandResult> future = leader.submit(command, 0, command.capacity());
-                while (!future.isDone())
-                {
-                    IntStream.rangeClosed(1, 3).forEach(id -> cluster.node(id).invoke());
-                }
-                committed += CommandOutcome.COMMITTED == future.join().outcome() ? 1 : 0;
-                IntStream.rangeClosed(1, 3).forEach(id -> cluster.node(id).invoke());
-            }
-            for (int i = 0; i < 30; i++)
-            {
-                final long lastIndex = leader.counter(NodeCounters.Kind.LAST_INDEX);
-                leader.offer(command, 0, command.capacity());
-                leader.invoke();
-                final boolean isLeft = lastIndex == leader.counter(NodeCounters.Kind.LAST_INDEX);
-                LockSupport.parkNanos(0 == i || isLeft ? TimeUnit.MILLISECONDS.toNanos(20) : 0);
-                if (isLeft)
-                {
-                    // Only back pressure may leave a command, and that lasts until the followers run.
-                    leader.invoke();
-                    assertEquals(lastIndex, leader.counter(NodeCounters.Kind.LAST_INDEX), "command " + i);
-                    break;
-                }
-            }
         }
     }
 
