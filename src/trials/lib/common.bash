@@ -56,40 +56,28 @@ needs()
     done
 }
 
-# Sets "old" to the built tree of the last release.
-use_last_release() { old=${OLD:-}; [ -n "$old" ] || use_release "$last_release"; }
-
-# Sets "old" to the built tree of a release, with its packages, from this repository's history: use_release COMMIT
+# Sets "old" to the built tree of the last release, with its packages, from this repository's history.
 # The build stays in target/releases. It counts only once it has the file "built", so an interrupted one begins anew.
-use_release()
+use_last_release()
 {
     local root=${trials%/src/trials}
-    old=$root/target/releases/$1
-    [ ! -e "$old/built" ] || return 0
+    old=${OLD:-$root/target/releases/$last_release}
+    [[ -z ${OLD:-} && ! -e $old/built ]] || return 0
     needs flock
-    git -C "$root" cat-file -e "$1^{commit}" 2> git.txt ||
-        lacks "the commit $1 ($(head -n 1 git.txt))"
+    git -C "$root" cat-file -e "$last_release^{commit}" 2> git.txt ||
+        lacks "the commit $last_release, or its built tree in OLD ($(head -n 1 git.txt))"
     mkdir -p "${old%/*}"
     (
         set -o pipefail
         # Maven inherits the lock, so the next trial also waits for a build that has outlived its own trial.
         flock 9 || exit
         [ ! -e "$old/built" ] || exit 0
-        rm -rf "$old" && mkdir "$old" && cd "$old" && git -C "$root" archive "$1" | tar -x || exit
+        rm -rf "$old" && mkdir "$old" && cd "$old" && git -C "$root" archive "$last_release" | tar -x || exit
         # The build ends before the JVM's second compiler has paid for itself.
         JAVA_HOME=$jdk MAVEN_OPTS="-XX:TieredStopAtLevel=1 -Xms512m ${MAVEN_OPTS:-}" ./mvnw -B -q -pl src/packages -am \
             -D{maven.test,maven.source,checkstyle,enforcer}.skip=true package && touch built
     ) > release.txt 2>&1 9> "$old.lock" ||
-        { bad "$1 does not build: $(tail -n 5 release.txt)"; exit; }
-}
-
-# Whether the release in "old" has the same version of a protocol as the tree: shares_protocol peer|client
-shares_protocol()
-{
-    local schema=codecs/src/main/resources/sbe/$1-messages.xml versions
-    mapfile -t versions < <(sed -n 's/.* package=.* version="\([0-9]*\)".*/\1/p' "$old/$schema" "$tree/$schema")
-    [ "${#versions[@]}" = 2 ] || { bad "$schema has no version in $old or in $tree"; exit; }
-    [ "${versions[0]}" = "${versions[1]}" ]
+        { bad "$last_release does not build: $(tail -n 5 release.txt)"; exit; }
 }
 
 # The list of members, and of where they take clients: members 1 2 3

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# dpkg upgrades the Debian package of the last release, and one with another protocol. It must refuse a change of the
-# protocol while the member runs, and start nothing afterwards. An upgrade within one protocol restarts the member.
+# dpkg upgrades the Debian package of the last release, which speaks another protocol. It must refuse that while the
+# member runs, and start nothing afterwards. An upgrade within one protocol restarts the member.
 # The trial changes only its own copies of /etc, /usr and /var, and a script stands in for systemctl.
 . "$(dirname "$0")/../lib/common.bash"
 needs root dpkg adduser curl ip
@@ -75,14 +75,6 @@ is_upgraded()
 }
 
 echo inactive > state
-if shares_protocol peer && shares_protocol client; then
-    begin
-    is_upgraded active 1 "the last release speaks the same protocol, so its member is upgraded and restarted"
-    # The new package knows the protocol of the installed one only by its version.
-    dpkg-deb -R "${packages[0]}" older && sed -i 's/^Version: .*/Version: 0.7.0/' older/DEBIAN/control &&
-        dpkg-deb -Znone -b older older.deb > /dev/null || { bad "the last release cannot be packed again"; exit; }
-    packages[0]=$work/older.deb
-fi
 begin
 for state in active activating deactivating; do is_refused $state "the state of ukehi.service is $state"; done
 is_refused '' "the state of ukehi.service is unknown"

@@ -2,8 +2,6 @@
 # A loaded cluster of the last release stops, and this release starts on its directories: once after a clean stop, and
 # once after SIGKILL. It has an archive, snapshots, and a follower that lags. After the kill, the operator forgets a
 # member and a client, which go on with the last release. Till.java is the state machine, and Rush.java its customer.
-# The releases must refuse each other where the version of a protocol or of the data directory differs, and must work
-# together where it is the same.
 . "$(dirname "$0")/../lib/common.bash"
 needs curl
 use_last_release
@@ -65,17 +63,11 @@ load_last_release()
     await 60 exceeds "$leader" archivedIndex 0 || give_up "the last release archives nothing"
 }
 
-has_more() { [ "$(wc -l < "$1")" -gt "$2" ]; }
-# Waits until the customer has got so many further replies: await_payments COUNT
-await_payments()
-{
-    await 60 has_more acknowledged $(($(wc -l < acknowledged) + $1 - 1)) || give_up "the customer no longer pays"
-}
-
 # Stops the two members that run, while the customer has payments in flight: stop_last_release -TERM|-KILL
 stop_last_release()
 {
-    await_payments 1
+    has_more() { [ "$(wc -l < acknowledged)" -gt "$1" ]; }
+    await 30 has_more "$(wc -l < acknowledged)" || give_up "the customer no longer pays"
     stop_all "$1" "$leader" "$follower"
     early=$(wc -l < sent)
 }
@@ -98,12 +90,10 @@ check_catching_up()
     good "$round: member $lagging has caught up from the log"
 }
 
-last_paid() { sort -n -k 3 acknowledged | tail -n 1 | cut -d ' ' -f 3; }
-
 # Stops the members. They must have one state, and the archive must lead to it from its first entry.
 check_states()
 {
-    local id index digest last=$(last_paid)
+    local id index digest last=$(sort -n -k 3 acknowledged | tail -n 1 | cut -d ' ' -f 3)
     for id in 1 2 3; do
         await 60 exceeds "$id" checkedIndex "$last" || give_up "member $id passes no check after entry $last"
     done
@@ -121,23 +111,18 @@ check_states()
     good "$round: the archive continues its timeline, and replays to that digest"
 }
 
-# With another protocol, a command with a long timeout must end long before that, and name both versions.
+# Good if a command with a long timeout ends long before that, and names both versions.
 check_new_client()
 {
     local code=0
     timeout 30 "$tree/ukehi" members --timeout 300 > client.txt 2>&1 || code=$?
-    if shares_protocol client; then
-        ((code == 0)) || give_up "a new client ends with $code at the last release: $(cat client.txt)"
-        good "$round: the last release serves a new client, which speaks its protocol"
-        return
-    fi
     ((code != 0 && code != 124)) && grep -qE "$speaks client protocol, and this client speaks version [0-9]+" client.txt ||
         give_up "a new client ends with $code at the last release: $(cat client.txt)"
     good "$round: a new client fails at once at the last release: $(grep -m 1 -oE "$speaks.*" client.txt)"
 }
 
-# The version of member 1's data directory. Up to 0.7.0 this is a reason of doubt, or the file is missing.
-directory_version() { od -An -td4 -j32 -N4 1/doubt 2> /dev/null; }
+# The version of member 1's data directory.
+directory_version() { od -An -td4 -j32 -N4 1/doubt; }
 
 # Good if the last release goes on with the directories that this one has used. Otherwise this one has written a new
 # format, and must raise their version.
@@ -178,38 +163,7 @@ is_named()
     done
     good "$round: $(grep -m 1 -oE "$line" "$(log_of new "$id")")"
 }
-
-check_forgotten_client()
-{
-    if shares_protocol client; then
-        # These are more than it had in flight at the kill.
-        await_payments 100
-        stop customer
-        early=$(wc -l < sent)
-        good "$round: the forgotten client speaks the same protocol, and goes on paying"
-    else
-        is_named "the client" client
-        await 60 has_more sent "$early" || give_up "the forgotten client has given up"
-    fi
-    await_agreement "$follower" "$lagging"
-    audit
-    shares_protocol client || ! has_ended customer || give_up "the forgotten client has ended"
-}
-
-check_forgotten_member()
-{
-    if shares_protocol peer; then
-        # It starts only now, because as the leader it would refuse the audit's client if only that protocol is new.
-        run old "$leader"
-        await_agreement 1 2 3
-        await 60 exceeds "$leader" checkedIndex "$(last_paid)" || give_up "the forgotten member passes no check"
-        good "$round: the forgotten member speaks the same protocol, catches up, and passes a check"
-    else
-        is_named "member $leader" peer
-        ! has_ended "$leader" || give_up "the forgotten member has ended"
-        [ "$(figure "$leader" term)" -lt "$term" ] || give_up "the forgotten member has taken part in term $term"
-    fi
-}
+has_sent_late() { [ "$(wc -l < sent)" -gt "$early" ]; }
 
 load_last_release stopped
 check_new_client
@@ -226,16 +180,20 @@ if [ "$(directory_version)" = "$old_version" ]; then check_way_back; else check_
 load_last_release killed
 stop_last_release -KILL
 # The forgotten member is the leader, whose supervisor starts it again. It has the longest log.
-shares_protocol peer || run old "$leader"
+run old "$leader"
 run new "$follower" "$lagging"
-for id in "$follower" "$lagging"; do await 60 is_back "$id" || give_up "member $id is not ready"; done
+await_agreement "$follower" "$lagging"
 term=$(figure "$follower" term)
-check_forgotten_client
-check_forgotten_member
+is_named "member $leader" peer
+is_named "the client" client
+await 60 has_sent_late || give_up "the forgotten client has given up"
+audit
 check_catching_up "$follower" "$lagging"
+! has_ended "$leader" && ! has_ended customer || give_up "the forgotten member or client has ended"
 [ "$(figure "$follower" term)" = "$term" ] || give_up "the forgotten member has caused an election"
+[ "$(figure "$leader" term)" -lt "$term" ] || give_up "the forgotten member has taken part in term $term"
 good "$round: the forgotten member and client have caused no election"
-shares_protocol client || stop customer
+stop customer
 stop "$leader"
 run new "$leader"
 check_states

@@ -35,14 +35,6 @@ class TrialsTest
     @Test
     @Tag("long")
     @Timeout(value = TIMEOUT_MINUTES + 1, unit = TimeUnit.MINUTES)
-    void shouldRefuseAForgottenMemberWhenItSpeaksAnotherProtocol(@TempDir final Path directory) throws Exception
-    {
-        assertGood("other-protocol.sh", "of the peer protocol", directory);
-    }
-
-    @Test
-    @Tag("long")
-    @Timeout(value = TIMEOUT_MINUTES + 1, unit = TimeUnit.MINUTES)
     void shouldRelayEachCommandOnceThroughKills(@TempDir final Path directory) throws Exception
     {
         assertGood("relay-kills.sh", "each once and in order", directory);
