@@ -82,9 +82,9 @@ final class Comparison implements Callable<Integer>
     private Path otherEngine;
 
     @Option(names = "--rate", split = ",", paramLabel = "RATE",
-        description = "Also compares the latency at each of these: commands a second, such as 10000; a share of each " +
-            "side's own highest rate, such as 25%%; a share of that of the first Aeron Cluster, such as 50%%aeron; " +
-            "or \"one\" for one command in flight.")
+        description = "Also compares the latency at each of these:%n10000: so many commands a second.%n" +
+            "25%%: a share of each side's own highest rate.%n50%%aeron: a share of that of the first Aeron Cluster.%n" +
+            "one: one command in flight.")
     private List<String> rateTexts;
 
     @Option(names = "--chart", paramLabel = "FILE", description = "Draws the latency by rate into this file, as SVG.")
@@ -259,18 +259,28 @@ final class Comparison implements Callable<Integer>
 
     private void checkChart()
     {
-        if (null != chart && (rates().stream().noneMatch(Rate::isOpenLoop) || Files.isDirectory(chart) ||
-            !Files.isWritable(chart.toAbsolutePath().getParent()) ||
-            chart.toAbsolutePath().normalize().startsWith(directory.toAbsolutePath().normalize())))
+        if (null == chart)
+        {
+            return;
+        }
+        if (rates().stream().noneMatch(Rate::isOpenLoop))
+        {
+            throw new IllegalArgumentException("--chart needs a fixed --rate");
+        }
+        if (Files.isDirectory(chart) || !Files.isWritable(chart.toAbsolutePath().getParent()))
         {
             throw new IllegalArgumentException(
-                "--chart needs a fixed --rate, and a file in a writable directory other than --directory");
+                "--chart cannot write " + chart + ": name a file in a directory that exists and is writable");
+        }
+        if (chart.toAbsolutePath().normalize().startsWith(directory.toAbsolutePath().normalize()))
+        {
+            throw new IllegalArgumentException("--chart must lie outside --directory, which is removed at the end");
         }
     }
 
     private List<Rate> rates()
     {
-        return null == rateTexts ? List.of() : rateTexts.stream().map(Rate::parse).toList();
+        return null == rateTexts ? List.of() : Rate.parse(rateTexts);
     }
 
     private void checkClients()

@@ -1,5 +1,6 @@
 package io.ukehi.benchmarks.cluster;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -17,6 +18,20 @@ record Rate(Kind kind, int number)
     }
 
     private static final Pattern FORM = Pattern.compile("([1-9][0-9]{0,7})|([1-9][0-9]?|100)%(aeron)?");
+
+    /** The rate of 12,500 would otherwise pass for two, which only the end of a long run would show. */
+    private static final Pattern THOUSANDS = Pattern.compile("(?<![^,])[0-9]{1,3}(,[0-9]{3})+(?![^,])");
+
+    static List<Rate> parse(final List<String> texts)
+    {
+        final Matcher matcher = THOUSANDS.matcher(String.join(",", texts));
+        if (matcher.find())
+        {
+            throw new IllegalArgumentException("a comma separates the values of --rate, so write " + matcher.group() +
+                " as " + matcher.group().replace(",", ""));
+        }
+        return texts.stream().map(Rate::parse).toList();
+    }
 
     static Rate parse(final String text)
     {

@@ -70,7 +70,15 @@ final class Systems implements Iterable<String>
             case BookSystem.TITLE -> new BookSystem();
             case PackedEcho.TITLE -> new AeronClusterSystem(List.of(), ThreadingMode.SHARED, Application.PACKED_ECHO);
             case BookService.TITLE -> new AeronClusterSystem(List.of(), ThreadingMode.SHARED, Application.BOOK);
-            default -> named(name);
+            default ->
+            {
+                if (!BY_NAME.containsKey(name))
+                {
+                    throw new IllegalArgumentException(
+                        "there is no system " + name + ": \"ukehi bench compare --help\" lists those of --systems");
+                }
+                yield named(name);
+            }
         };
     }
 

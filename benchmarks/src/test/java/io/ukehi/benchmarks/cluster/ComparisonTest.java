@@ -38,6 +38,7 @@ class ComparisonTest
             "--systems=none", "--systems=ukehi-one-thread", "--aeron=4k", "--aeron=8k,8k", "--port=65400",
             "--rate=-1", "--rate=101%", "--rate=50%aeron --aeron=none", "--aeron=none,8k", "--length=1024",
             "--systems=ukehi --length=7", "--systems=ukehi --members=4", "--beside=missing.jar",
+            "--rate=12,500", "--rate=one,1,250,000",
             "--systems=floor-secure", "--chart=a.svg", "--rate=one --chart=a.svg", "--rate=9 --chart=missing/a.svg",
             "--systems=ukehi --clients=2 --client-processes=2 --rate=one",
             "--systems=ukehi-book --aeron=packed", "--systems=ukehi,ukehi-book --aeron=8k",
