@@ -26,6 +26,10 @@ final class OffloadChecks
 
     static List<Finding> check(final NodeContext context)
     {
+        if (DriverMode.EXTERNAL != context.driverMode() && null != DatagramLength.refusal())
+        {
+            return List.of(Finding.problem("datagrams", DatagramLength.refusal()));
+        }
         final List<String> losses = losses(context);
         return losses.isEmpty() ?
             List.of(Finding.ok(WHAT, "one system call sends many datagrams of " + DatagramLength.chosen() + " bytes")) :
@@ -49,10 +53,10 @@ final class OffloadChecks
         {
             return List.of("Ukehi does not use it while Aeron's properties name other suppliers of channel endpoints");
         }
-        final String problem = DatagramLength.problem(SecuritySetting.isOn(context.securityDirectoryName()));
-        if (null != problem)
+        final String shortage = DatagramLength.shortage(SecuritySetting.isOn(context.securityDirectoryName()));
+        if (null != shortage)
         {
-            return List.of(problem);
+            return List.of(shortage);
         }
         return context.memberAddresses().stream().filter(member -> member.id() != context.memberId())
             .map(OffloadChecks::misfit).filter(Objects::nonNull).distinct().toList();

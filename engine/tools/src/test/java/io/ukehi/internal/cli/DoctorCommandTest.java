@@ -68,13 +68,16 @@ class DoctorCommandTest
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    void shouldWarnOfLostOffloadWhenTheDatagramsAreTooShort() throws IOException
+    void shouldNameTheLengthOfDatagramsWhenItIsTooShortOrRefused() throws IOException
     {
         System.setProperty("aeron.mtu.length", "992");
         try
         {
             final String said = run(0, self(), directory);
             assertTrue(said.contains("warning  UDP offload: -Daeron.mtu.length is 992, but"), said);
+            System.setProperty("aeron.mtu.length", "1400");
+            final String refused = run(1, self(), directory, "ukehi.idle.strategy=BUSY_SPIN");
+            assertTrue(refused.contains("such as 1376"), refused);
         }
         finally
         {

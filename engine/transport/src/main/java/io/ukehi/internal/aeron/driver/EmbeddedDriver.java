@@ -302,7 +302,7 @@ public final class EmbeddedDriver implements AutoCloseable
             return OffloadLoss.DRIVER_MODE == cause;
         }
         return OffloadLoss.SHORT_DATAGRAMS == cause ?
-            null != DatagramLength.problem(null != invoked.security) : invoked.offload.has(cause);
+            null != DatagramLength.shortage(null != invoked.security) : invoked.offload.has(cause);
     }
 
     private void onWork()

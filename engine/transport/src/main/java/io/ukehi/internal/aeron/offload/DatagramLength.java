@@ -33,15 +33,25 @@ public final class DatagramLength
     }
 
     /** Why datagrams of the {@link #chosen()} length are not gathered on any path; null if they are. */
-    public static String problem(final boolean isSecured)
+    public static String shortage(final boolean isSecured)
     {
-        final String setting = "-D" + Configuration.MTU_LENGTH_PROP_NAME + " is " + chosen();
-        if (0 != chosen() % FrameDescriptor.FRAME_ALIGNMENT)
-        {
-            return setting + ", but Aeron takes only a multiple of " + FrameDescriptor.FRAME_ALIGNMENT;
-        }
         final int least = GatheringSocket.MIN_LENGTH + (isSecured ? DatagramKey.OVERHEAD : 0);
-        return chosen() < least ? setting + ", but a datagram below " + least + " bytes is sent alone" : null;
+        return chosen() >= least ? null : setting() + ", but a datagram below " + least + " bytes takes a system " +
+            "call of its own. Raise it if the path allows";
+    }
+
+    /** Why Aeron starts no media driver with the {@link #chosen()} length; null if it does. */
+    public static String refusal()
+    {
+        final int valid = Math.clamp(chosen() & -FrameDescriptor.FRAME_ALIGNMENT, 2 * FrameDescriptor.FRAME_ALIGNMENT,
+            Configuration.MAX_UDP_PAYLOAD_LENGTH);
+        return valid == chosen() ? null : setting() + ", but Aeron takes only a multiple of " +
+            FrameDescriptor.FRAME_ALIGNMENT + " that fits a datagram, such as " + valid;
+    }
+
+    private static String setting()
+    {
+        return "-D" + Configuration.MTU_LENGTH_PROP_NAME + " is " + chosen();
     }
 
     /** Returns the cause and the remedy if such datagrams do not fit the path to a host, and otherwise null. */
@@ -56,6 +66,6 @@ public final class DatagramLength
         return "the path to " + host.getHostAddress() + " has an MTU of " + pathMtu + ", so each datagram of " +
             length + " bytes takes a system call of its own, and travels in IP fragments. Raise that MTU, or set -D" +
             Configuration.MTU_LENGTH_PROP_NAME + "=" + (room & -FrameDescriptor.FRAME_ALIGNMENT) +
-            " for members and clients";
+            " for members and clients" + (room < GatheringSocket.MIN_LENGTH ? ", which only ends the fragments" : "");
     }
 }
