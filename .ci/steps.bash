@@ -39,9 +39,9 @@ step_lint()
 # The README's test command.
 step_quick() { tests verify; }
 
-# These tests do not depend on real time, so they can share the CPUs. An endless loop ignores JUnit's interrupt, so
-# Surefire gets a timeout too.
-compute_tests() { built_tests test -Pstress -DforkCount=2 -Dsurefire.timeout=3600 "$@"; }
+# These tests do not depend on real time, so they can share the CPUs, and may then take longer. An endless loop ignores
+# JUnit's interrupt, so Surefire gets a timeout too.
+compute_tests() { built_tests test -Pstress -DforkCount=2 -Dtest.timeout=30m -Dsurefire.timeout=3600 "$@"; }
 step_compute() { compute_tests -Dgroups='long & compute & !search'; }
 # The exhaustive tests take fewer cases here, so they end before the JVM's second compiler has paid for itself.
 step_sample()
