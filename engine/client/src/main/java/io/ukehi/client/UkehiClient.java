@@ -10,6 +10,7 @@ import io.ukehi.internal.client.Turns;
 import io.ukehi.internal.client.calls.ProxyCalls;
 import io.ukehi.internal.client.calls.WaitingCalls;
 import io.ukehi.internal.client.cycle.ClientCore;
+import io.ukehi.internal.client.link.ClientErrors;
 import io.ukehi.internal.client.link.Members;
 import io.ukehi.internal.client.reads.PushSubscriptions;
 import io.ukehi.internal.client.session.CommandHead;
@@ -211,10 +212,9 @@ public final class UkehiClient implements AutoCloseable
         {
             return new ClientCore(ctx.clientSettings(), ctx.linkSettings(), isSessionWanted);
         }
-        catch (final RuntimeException ex)
+        catch (final Exception ex) // Agrona throws checked ones without declaring them.
         {
-            throw new UkehiClientException("no media driver to talk to: " + ex.getMessage() +
-                ". Check the settings ukehi.client.embedded.driver and ukehi.client.aeron.dir", ex);
+            throw new UkehiClientException(ClientErrors.whyNotOpened(ex), ex);
         }
     }
 

@@ -3,6 +3,7 @@ package io.ukehi.tap;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClientException;
 import io.ukehi.internal.client.Turns;
+import io.ukehi.internal.client.link.ClientErrors;
 import io.ukehi.push.Position;
 import java.time.Duration;
 import java.util.Objects;
@@ -103,10 +104,9 @@ public final class LogSubscriber implements AutoCloseable
         {
             return new LogSubscriber(ctx, from);
         }
-        catch (final RuntimeException ex)
+        catch (final Exception ex) // Agrona throws checked ones without declaring them.
         {
-            throw new UkehiClientException("no media driver to talk to: " + ex.getMessage() +
-                ". Check the settings ukehi.client.embedded.driver and ukehi.client.aeron.dir", ex);
+            throw new UkehiClientException(ClientErrors.whyNotOpened(ex), ex);
         }
     }
 

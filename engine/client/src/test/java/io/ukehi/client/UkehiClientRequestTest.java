@@ -158,6 +158,16 @@ class UkehiClientRequestTest extends FakeClusterTest
     }
 
     @Test
+    void shouldNameTheInterruptAndNoSettingWhenItsThreadIsInterruptedWhileItConnects()
+    {
+        final ClientContext context = cluster.context();
+        Thread.currentThread().interrupt();
+        final Exception thrown = assertThrows(UkehiClientException.class, () -> UkehiClient.connect(context));
+        assertTrue(Thread.interrupted());
+        assertEquals("interrupted while opening the client; this call has changed nothing", thrown.getMessage());
+    }
+
+    @Test
     void shouldThrowWhyARequestWasRefusedToTheLast()
     {
         final UkehiClient client = cluster.connect(cluster.context().messageTimeoutNs(MILLISECONDS.toNanos(200)));

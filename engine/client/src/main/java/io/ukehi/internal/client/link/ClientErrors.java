@@ -25,6 +25,15 @@ public final class ClientErrors
         write(Level.ERROR, EventLine.describe(error), error);
     }
 
+    /** The message for a failure to open a client or a log subscriber on the calling thread. */
+    public static String whyNotOpened(final Exception failure)
+    {
+        return Thread.currentThread().isInterrupted() ?
+            "interrupted while opening the client; this call has changed nothing" :
+            "no media driver to talk to: " + failure.getMessage() +
+            ". Check the settings ukehi.client.embedded.driver and ukehi.client.aeron.dir";
+    }
+
     private static void write(final Level level, final String text, final Throwable error)
     {
         if (ThisProcess.isEnding())
