@@ -7,6 +7,7 @@ import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
+import org.agrona.Strings;
 
 /**
  * Operators' requests over HTTP: {@code POST /admin/OPERATION?member=ID&address=NODE} with the token as {@code
@@ -54,7 +55,8 @@ final class Administration
         final String bearer = headers.getFirst("Authorization");
         final String given = null != bearer && bearer.regionMatches(true, 0, SCHEME, 0, SCHEME.length()) ?
             bearer.substring(SCHEME.length()) : headers.getFirst(PAGE_HEADER);
-        return isOn() && null != given && HttpToken.isSame(access.token(), given.trim());
+        final String token = null == given ? null : access.token();
+        return null != token && HttpToken.isSame(token, given.trim());
     }
 
     /** @param path that begins with {@link #PATH}. */
@@ -63,7 +65,8 @@ final class Administration
         final Headers headers = exchange.getRequestHeaders();
         if (!isOn())
         {
-            return Answer.text(Answer.FORBIDDEN, "administration is off: this member has no token");
+            return Answer.text(Answer.FORBIDDEN, "administration is off: this member has no token" +
+                (Strings.isEmpty(access.tokenSetting()) ? "" : " that it can use. \"ukehi doctor\" says why"));
         }
         if (access.isForeign(headers))
         {

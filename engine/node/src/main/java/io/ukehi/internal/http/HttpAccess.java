@@ -2,6 +2,7 @@ package io.ukehi.internal.http;
 
 import com.sun.net.httpserver.Headers;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
@@ -11,18 +12,29 @@ import java.util.stream.Stream;
 /**
  * Decides which requests the endpoint accepts. It keeps out pages from other origins that run in an operator's browser.
  *
- * @param token   the token that operators' requests must have; null to refuse them all.
- * @param proxies the host names under which proxies offer the endpoint, in lower case.
+ * @param tokenSetting gives the token that operators' requests must have; null to refuse them all.
+ * @param proxies      the host names under which proxies offer the endpoint, in lower case.
  */
-public record HttpAccess(String token, Set<String> proxies)
+public record HttpAccess(String tokenSetting, Set<String> proxies)
 {
     private static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "[::1]");
 
     /** @param proxies names or URLs, separated by commas; null for none. */
-    public static HttpAccess of(final String token, final String proxies)
+    public static HttpAccess of(final String tokenSetting, final String proxies)
     {
-        return new HttpAccess(token, Stream.of(Objects.toString(proxies, "").split("[,\\s]+"))
+        return new HttpAccess(tokenSetting, Stream.of(Objects.toString(proxies, "").split("[,\\s]+"))
             .filter(name -> !name.isEmpty()).map(HttpAccess::hostOf).collect(Collectors.toSet()));
+    }
+
+    /**
+     * The present token; null if there is none that can be used. Each call reads a token's file again, so a token ends
+     * as soon as its file is replaced or removed.
+     */
+    String token()
+    {
+        final String token = HttpToken.read(tokenSetting, new ArrayList<>());
+        HttpToken.closeToOthers(tokenSetting);
+        return token;
     }
 
     /** Without scheme, port, path, and the dot that ends a full name. */

@@ -51,6 +51,11 @@ public final class HttpToken
         }
         try
         {
+            if (null != fileOf(setting))
+            {
+                // The user who has planted the file would know the token.
+                FileOwners.refuseIfPlanted(fileOf(setting));
+            }
             final String token = resolve(setting);
             if (PLACEHOLDER.matcher(TypedText.unquoted(token)).matches())
             {

@@ -17,6 +17,8 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -296,6 +299,30 @@ class HttpEndpointTest
         endpoint = open(0, HttpAccess.of(null, null), MAX_REQUEST_NS);
         assertEquals(403, ask("POST", "/admin/step-down", "Authorization", "Bearer null").statusCode());
         assertEquals(List.of(), member.requests);
+    }
+
+    @Test
+    void shouldEndATokenWhenItsFileIsReplacedOrRemoved(@TempDir final Path directory) throws Exception
+    {
+        final Path file = Files.writeString(directory.resolve("http.token"), TOKEN + "\n");
+        final String next = "the token after a leak";
+        endpoint.close();
+        endpoint = open(0, HttpAccess.of("@" + file, null), MAX_REQUEST_NS);
+        assertEquals(List.of(200, 401), List.of(stepDown(TOKEN), stepDown(next)));
+
+        Files.writeString(file, next + "\r\n");
+        assertEquals(List.of(401, 200), List.of(stepDown(TOKEN), stepDown(next)));
+
+        Files.writeString(file, "short");
+        assertEquals(List.of(403, 403), List.of(stepDown("short"), stepDown(next)));
+
+        Files.delete(file);
+        assertEquals(List.of(403, 403), List.of(stepDown(TOKEN), stepDown(next)));
+    }
+
+    private int stepDown(final String token) throws Exception
+    {
+        return ask("POST", "/admin/step-down", "Authorization", "Bearer " + token).statusCode();
     }
 
     @Test

@@ -177,7 +177,7 @@ public record ServedNode(
             final InetAddress loopback = InetAddress.getLoopbackAddress();
             final HttpEndpoint endpoint = new HttpEndpoint(
                 address, isShared ? new InetSocketAddress(loopback, 0) : address, member,
-                HttpAccess.of(HttpToken.read(context.httpToken(), new ArrayList<>()), context.httpHosts()),
+                HttpAccess.of(context.httpToken(), context.httpHosts()),
                 "ukehi-node-" + context.memberId() + "-http", errors::onError);
             if (isShared)
             {
