@@ -5,15 +5,21 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.internal.security.Authority;
 import io.ukehi.internal.security.Credentials;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.security.cert.CertificateException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CertificatesCommandTest
 {
@@ -53,6 +59,37 @@ class CertificatesCommandTest
         assertEquals(token, Files.readString(directory.resolve("pki/two/http.token")));
         assertNotEquals(token, Files.readString(directory.resolve("next/one/http.token")));
         assertFalse(Files.exists(directory.resolve("pki/shop/http.token")));
+    }
+
+    @Test
+    void shouldGiveAMemberItsNameAsHostWhenNoHostsAreNamed()
+    {
+        Tool.run(0, "certificates", directory.toString(), "db1.example:member", "10.0.0.2:member", "a@b:member",
+            "shop:write");
+
+        assertEquals(List.of(List.of("db1.example"), List.of("10.0.0.2"), List.of(), List.of()),
+            Stream.of("db1.example", "10.0.0.2", "a@b", "shop").map(directory::resolve).map(Authority::hostsOf)
+                .toList());
+    }
+
+    @Test
+    void shouldKeepTheNamedHostsAndTheNameWhenItRenews() throws CertificateException
+    {
+        Tool.run(0, "certificates", directory.toString(), "cluster:member:*.ukehi.svc.,host2, 10.0.0.3,[::1]");
+        Tool.run(0, "certificates", directory.toString(), "cluster:member");
+
+        assertEquals(List.of("*.ukehi.svc", "host2", "10.0.0.3", "0:0:0:0:0:0:0:1"),
+            Authority.hostsOf(directory.resolve("cluster")));
+        assertEquals("cluster", Credentials.load(directory.resolve("cluster"), true).ownName());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"one:member:host1:9101, without a port", "one:member:, must be a host name",
+        "shop:write:host1, only a member's certificate has hosts"})
+    void shouldWriteNothingWhenAHostIsWrong(final String holder, final String message)
+    {
+        assertTrue(Tool.run(2, "certificates", directory.resolve("pki").toString(), holder).contains(message));
+        assertFalse(Files.exists(directory.resolve("pki")));
     }
 
     @Test

@@ -15,10 +15,13 @@ import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -48,7 +51,9 @@ final class CertificatesCommand implements Callable<Integer>
         index = "1..*",
         arity = "1..*",
         paramLabel = "NAME:ROLE",
-        description = "A member or client, and its role: member, admin, write or read.")
+        description = "A member or client, and its role: member, admin, write or read. NAME:member:HOST,HOST also " +
+            "gives the host names or addresses by which curl and Prometheus verify a member. Default: those of the " +
+            "certificate that is renewed, or else NAME.")
     private List<String> holders;
 
     /** Nothing renews these certificates by itself, and a cluster must not stop because its operator has forgotten. */
@@ -68,16 +73,23 @@ final class CertificatesCommand implements Callable<Integer>
         require(Files.exists(directory) || !directory.toString().matches("(?i).*:(member|admin|write|read)"),
             "name the directory of the CA before '" + directory + "'");
         final List<ClientIdentity> identities = new ArrayList<>();
+        final Map<String, List<String>> namedHosts = new HashMap<>();
         for (final String holder : holders)
         {
-            final String[] parts = holder.split(":", -1);
-            require(2 == parts.length && null != Credentials.roleNamed(parts[1]),
+            final String[] parts = holder.split(":", 3);
+            require(parts.length >= 2 && null != Credentials.roleNamed(parts[1]),
                 "'" + holder + "' must be NAME:ROLE, with the role member, admin, write or read");
             require(parts[0].matches("[A-Za-z0-9][A-Za-z0-9._@-]{0,63}") && !TAKEN_NAMES.contains(parts[0]),
                 "'" + parts[0] + "' cannot be a name: take up to 64 letters, digits and . _ @ -, but not local");
             require(identities.stream().noneMatch(other -> other.name().equalsIgnoreCase(parts[0])),
                 "'" + parts[0] + "' is there twice");
             identities.add(new ClientIdentity(parts[0], Credentials.roleNamed(parts[1])));
+            if (parts.length > 2)
+            {
+                require(ClientIdentity.Role.MEMBER == identities.getLast().role(),
+                    "'" + holder + "' must be NAME:ROLE, because only a member's certificate has hosts");
+                namedHosts.put(parts[0], parseHosts(parts[2]));
+            }
         }
         refuseNewAuthorityOverHolders(identities);
         final Authority authority = new Authority(directory);
@@ -102,7 +114,8 @@ final class CertificatesCommand implements Callable<Integer>
                     ". If this is to be a renewal, run the command again with the earlier role");
             }
             final List<String> dropped = authority.othersTrustedBy(target);
-            authority.issue(target, identity, now.minus(Authority.CLOCK_SLACK), end);
+            final List<String> hosts = namedHosts.getOrDefault(identity.name(), defaultHosts(identity, target));
+            authority.issue(target, identity, now.minus(Authority.CLOCK_SLACK), end, hosts.toArray(String[]::new));
             if (ClientIdentity.Role.MEMBER == identity.role())
             {
                 OutputFile.write(target.resolve(TOKEN_FILE), OutputFile.Access.PRIVATE, token());
@@ -115,6 +128,27 @@ final class CertificatesCommand implements Callable<Integer>
                 "isAuthorityNew", authority.isNew());
         }
         return 0;
+    }
+
+    private List<String> parseHosts(final String text)
+    {
+        // An address of IPv6 may come in brackets, as in ukehi.members, and a full name with its last dot.
+        final List<String> hosts = Stream.of(text.strip().split("[,\\s]+"))
+            .map(host -> host.replaceFirst("^\\[(.*)]$", "$1").replaceFirst("\\.$", "")).toList();
+        require(!hosts.isEmpty(), "name the hosts after NAME:member:");
+        hosts.forEach(host -> require(Authority.isHost(host),
+            "'" + host + "' must be a host name in ASCII or an address, without a port"));
+        return hosts;
+    }
+
+    private static List<String> defaultHosts(final ClientIdentity identity, final Path holder)
+    {
+        if (ClientIdentity.Role.MEMBER != identity.role())
+        {
+            return List.of();
+        }
+        final List<String> earlier = Authority.hostsOf(holder);
+        return earlier.isEmpty() && Authority.isHost(identity.name()) ? List.of(identity.name()) : earlier;
     }
 
     /** All members get the same token, because a backup may come from any of them. */

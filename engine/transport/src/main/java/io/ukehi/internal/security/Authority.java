@@ -22,14 +22,19 @@ import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Date;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
 import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
 import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
@@ -38,6 +43,7 @@ import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.bouncycastle.util.IPAddress;
 
 /**
  * A certificate authority in a directory, with keys on the curve P-256. It needs Bouncy Castle, which only the command
@@ -51,6 +57,7 @@ public final class Authority
 
     private static final String FIRST = "put the certificate of the CA that signs first, or put its key back";
     private static final Duration LIFETIME = Duration.ofDays(20 * 365);
+    private static final Pattern HOST_NAME = Pattern.compile("(\\*\\.)?([\\w-]{1,63}\\.)*[\\w-]{1,63}");
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private final String certificate;
@@ -148,9 +155,7 @@ public final class Authority
     {
         try
         {
-            final String text = TextFile.read(holder.resolve(Credentials.CERTIFICATE_FILE));
-            return !Credentials.attributes(Pem.certificates(text, Credentials.CERTIFICATE_FILE).getFirst(), "OU")
-                .contains(Credentials.ROLE_PREFIX + role);
+            return !Credentials.attributes(certificateOf(holder), "OU").contains(Credentials.ROLE_PREFIX + role);
         }
         catch (final IOException | GeneralSecurityException ex)
         {
@@ -159,30 +164,84 @@ public final class Authority
         }
     }
 
-    /** Writes a new key, its certificate and that of this authority into a directory. The name has no punctuation. */
-    public void issue(final Path directory, final ClientIdentity holder, final Instant from, final Instant to)
+    /** The host names and addresses in a holder's certificate. */
+    public static List<String> hostsOf(final Path holder)
+    {
+        try
+        {
+            return Objects.requireNonNullElse(certificateOf(holder).getSubjectAlternativeNames(), List.<List<?>>of())
+                .stream().filter(name -> List.of(GeneralName.dNSName, GeneralName.iPAddress).contains(name.get(0)))
+                .map(name -> (String)name.get(1)).toList();
+        }
+        catch (final IOException | GeneralSecurityException ex)
+        {
+            // A missing or damaged certificate has none.
+            return List.of();
+        }
+    }
+
+    private static X509Certificate certificateOf(final Path holder) throws IOException, GeneralSecurityException
+    {
+        return Pem.certificates(
+            TextFile.read(holder.resolve(Credentials.CERTIFICATE_FILE)), Credentials.CERTIFICATE_FILE).getFirst();
+    }
+
+    /** Whether a certificate can carry a text as an address or a host name, whose first label may be {@code *}. */
+    public static boolean isHost(final String text)
+    {
+        return IPAddress.isValid(text) || HOST_NAME.matcher(text).matches();
+    }
+
+    /**
+     * Writes a new key, its certificate and that of this authority into a directory. The name has no punctuation.
+     *
+     * @param hosts under which callers of HTTPS reach the holder; see {@link #isHost}.
+     */
+    public void issue(
+        final Path directory,
+        final ClientIdentity holder,
+        final Instant from,
+        final Instant to,
+        final String... hosts)
         throws IOException, GeneralSecurityException
     {
-        issue(directory, "CN=" + holder.name() + ",OU=" + Credentials.ROLE_PREFIX + holder.role(), from, to,
-            KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth);
+        issue(directory, "CN=" + holder.name() + ",OU=" + Credentials.ROLE_PREFIX + holder.role(), List.of(hosts), from,
+            to, KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth);
     }
 
     void issue(
-        final Path directory, final String name, final Instant from, final Instant to, final KeyPurposeId... uses)
+        final Path directory,
+        final String name,
+        final List<String> hosts,
+        final Instant from,
+        final Instant to,
+        final KeyPurposeId... uses)
         throws IOException, GeneralSecurityException
     {
         final KeyPair keys = newKeys();
-        final String issued = certify(subject, key, new X500Principal(name), keys, from, to,
+        final List<Extension> extensions = new ArrayList<>(List.of(
             Extension.create(Extension.basicConstraints, true, new BasicConstraints(false)),
             Extension.create(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature)),
             Extension.create(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(uses)),
             Extension.create(Extension.subjectKeyIdentifier, false, idOf(keys.getPublic())),
-            Extension.create(Extension.authorityKeyIdentifier, false, new AuthorityKeyIdentifier(keyId)));
+            Extension.create(Extension.authorityKeyIdentifier, false, new AuthorityKeyIdentifier(keyId))));
+        if (!hosts.isEmpty())
+        {
+            extensions.add(Extension.create(Extension.subjectAlternativeName, false,
+                new GeneralNames(hosts.stream().map(Authority::nameOfHost).toArray(GeneralName[]::new))));
+        }
+        final String issued =
+            certify(subject, key, new X500Principal(name), keys, from, to, extensions.toArray(Extension[]::new));
         FileOwners.confirm(Files.createDirectories(directory));
         write(directory.resolve(Credentials.KEY_FILE), Pem.of("PRIVATE KEY", keys.getPrivate().getEncoded()),
             Access.PRIVATE);
         write(directory.resolve(Credentials.CERTIFICATE_FILE), issued, Access.PUBLIC);
         write(directory.resolve(Credentials.CA_FILE), certificate, Access.PUBLIC);
+    }
+
+    private static GeneralName nameOfHost(final String host)
+    {
+        return new GeneralName(IPAddress.isValid(host) ? GeneralName.iPAddress : GeneralName.dNSName, host);
     }
 
     static KeyPair newKeys() throws GeneralSecurityException

@@ -161,7 +161,7 @@ class KeyExchangeTest
         final String name, final int fromDay, final int toDay, final boolean isForClients, final String reason)
         throws Exception
     {
-        pki.authority.issue(pki.of("odd"), name, Instant.now().plus(Duration.ofDays(fromDay)),
+        pki.authority.issue(pki.of("odd"), name, List.of(), Instant.now().plus(Duration.ofDays(fromDay)),
             Instant.now().plus(Duration.ofDays(toDay)),
             isForClients ? BOTH : new KeyPurposeId[]{KeyPurposeId.id_kp_serverAuth});
         assertThrows(IllegalArgumentException.class, () -> Credentials.load(pki.of("odd"), true));
@@ -541,7 +541,7 @@ class KeyExchangeTest
     void shouldNotWarnOfACertificateInAChainThatIsNoIssuer() throws Exception
     {
         assertFalse(client.credentials.firstToEnd().isRenewalDue(Instant.now()));
-        pki.authority.issue(pki.of("between"), "CN=between", Instant.now().minus(Duration.ofDays(365)),
+        pki.authority.issue(pki.of("between"), "CN=between", List.of(), Instant.now().minus(Duration.ofDays(365)),
             Instant.now().plus(Duration.ofDays(1)), BOTH);
         final Path chain = pki.of("shop").resolve("tls.crt");
         Pki.put(chain, Files.readString(chain) + Files.readString(pki.of("between").resolve("tls.crt")));
