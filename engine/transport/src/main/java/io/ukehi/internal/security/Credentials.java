@@ -25,6 +25,7 @@ import java.security.cert.CertStore;
 import java.security.cert.CertificateException;
 import java.security.cert.CollectionCertStoreParameters;
 import java.security.cert.PKIXBuilderParameters;
+import java.security.cert.PKIXCertPathBuilderResult;
 import java.security.cert.X509CertSelector;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAKey;
@@ -43,6 +44,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
@@ -157,6 +159,7 @@ public final class Credentials
     private final List<X509Certificate> authorityList;
     private final KeyStore authorities = KeyStore.getInstance("PKCS12");
     private final List<Rule> rules = new ArrayList<>();
+    private final Revocations revocations = new Revocations();
 
     Credentials(final Texts texts) throws IOException, GeneralSecurityException
     {
@@ -268,7 +271,7 @@ public final class Credentials
 
     Credentials check(final boolean isMember) throws GeneralSecurityException
     {
-        verify(chain, Instant.now());
+        final List<X509Certificate> path = verify(chain, Instant.now());
         final X509Certificate own = chain.getFirst();
         final List<String> uses = own.getExtendedKeyUsage();
         if (null != uses && (!uses.contains(CLIENT_USE) || isMember && !uses.contains(SERVER_USE)))
@@ -276,9 +279,9 @@ public final class Credentials
             throw refusal(own, "needs the extended key usage clientAuth" + (isMember ? " and serverAuth" : ""));
         }
         // The members decide about a client's role, and may have a file of roles that the client lacks.
-        if (isMember && Role.MEMBER != identify(own).role())
+        if (isMember && Role.MEMBER != identify(path).role())
         {
-            throw refusal(own, "has the role " + identify(own).role() + ", and a member needs the role member");
+            throw refusal(own, "has the role " + identify(path).role() + ", and a member needs the role member");
         }
         return this;
     }
@@ -302,6 +305,8 @@ public final class Credentials
             throw new CertificateException(place + " must be a name and one of none, read, write, admin, member");
         }
         final String name = nameOfRule(place, TypedText.unquoted(parts[0]), role);
+        // A name may look like a fingerprint, so the line counts as both.
+        revocations.add(name, null == role, place);
         rules.add(new Rule(Pattern.compile(
             Arrays.stream(name.split("\\*", -1)).map(Pattern::quote)
                 .collect(Collectors.joining(".*")),
@@ -342,8 +347,7 @@ public final class Credentials
      */
     ClientIdentity admit(final List<X509Certificate> otherChain, final Instant time) throws GeneralSecurityException
     {
-        verify(otherChain, time);
-        return identify(otherChain.getFirst());
+        return identify(verify(otherChain, time));
     }
 
     void admitMember(final List<X509Certificate> otherChain) throws GeneralSecurityException
@@ -354,7 +358,9 @@ public final class Credentials
         }
     }
 
-    private void verify(final List<X509Certificate> certificates, final Instant time) throws GeneralSecurityException
+    /** Returns the first certificate, and its issuers up to a CA of this process. */
+    private List<X509Certificate> verify(final List<X509Certificate> certificates, final Instant time)
+        throws GeneralSecurityException
     {
         final X509Certificate first = certificates.getFirst();
         checkTime(first, time);
@@ -366,7 +372,10 @@ public final class Credentials
         parameters.addCertStore(CertStore.getInstance("Collection", new CollectionCertStoreParameters(certificates)));
         try
         {
-            CertPathBuilder.getInstance("PKIX").build(parameters);
+            final PKIXCertPathBuilderResult built =
+                (PKIXCertPathBuilderResult)CertPathBuilder.getInstance("PKIX").build(parameters);
+            return Stream.concat(built.getCertPath().getCertificates().stream().map(X509Certificate.class::cast),
+                Stream.of(built.getTrustAnchor().getTrustedCert())).toList();
         }
         catch (final CertPathBuilderException ignore) // Its message only says that there is no path.
         {
@@ -440,8 +449,11 @@ public final class Credentials
         }
     }
 
-    private ClientIdentity identify(final X509Certificate certificate) throws CertificateException
+    /** @param path from {@link #verify}. */
+    private ClientIdentity identify(final List<X509Certificate> path) throws GeneralSecurityException
     {
+        revocations.check(path);
+        final X509Certificate certificate = path.getFirst();
         final String name = nameOf(certificate);
         if (name.isEmpty() || LOCAL_NAME.equals(name) || name.chars().anyMatch(Character::isISOControl) ||
             name.getBytes(UTF_8).length > ClientIdentity.MAX_NAME_LENGTH)
