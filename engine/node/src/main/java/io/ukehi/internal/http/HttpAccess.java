@@ -33,7 +33,10 @@ public record HttpAccess(String tokenSetting, Set<String> proxies)
     String token()
     {
         final String token = HttpToken.read(tokenSetting, new ArrayList<>());
-        HttpToken.closeToOthers(tokenSetting);
+        if (null != token)
+        {
+            HttpToken.closeToOthers(tokenSetting);
+        }
         return token;
     }
 

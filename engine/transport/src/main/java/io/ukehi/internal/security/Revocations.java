@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -28,8 +29,10 @@ final class Revocations
     /** By the number of hexadecimal digits. OpenSSL prints SHA-1 by default, and a collision could only refuse more. */
     private static final Map<Integer, String> DIGESTS = Map.of(40, "SHA-1", 64, "SHA-256");
     /** As OpenSSL, keytool, browsers and Windows show one. */
-    private static final Pattern LABEL = Pattern.compile("(?i)^(sha-?\\d+|md5)?\\s*(fingerprint)?\\s*[:=]\\s*");
-    /** No name begins so. A MAC address has six pairs, and may be a name. */
+    private static final Pattern LABEL = Pattern.compile("(?i)^.*(print|sha[\\d-]*\\d)[\\s:=]+");
+    /** A name may be a UUID, which has 32 digits. */
+    private static final Pattern DIGITS = Pattern.compile("\\p{XDigit}{33,}");
+    /** A name may be a MAC address, which has six pairs. */
     private static final Pattern PAIRS = Pattern.compile("(\\p{XDigit}{2}[: ]){8}");
 
     private final Set<String> fingerprints = new HashSet<>();
@@ -42,13 +45,14 @@ final class Revocations
      */
     void add(final String name, final boolean isRefusal, final String place) throws CertificateException
     {
-        final String unlabelled = LABEL.matcher(name).replaceFirst("");
-        final String digits = unlabelled.replaceAll("[: ]", "").toLowerCase(Locale.ROOT);
-        if (isRefusal && DIGESTS.containsKey(digits.length()) && digits.chars().allMatch(HexFormat::isHexDigit))
+        final Matcher label = LABEL.matcher(name);
+        // Windows copies an invisible character with it.
+        final String digits = label.replaceFirst("").replaceAll("[:\\s\\p{Cf}]", "").toLowerCase(Locale.ROOT);
+        if (isRefusal && DIGESTS.containsKey(digits.length()) && DIGITS.matcher(digits).matches())
         {
             fingerprints.add(digits);
         }
-        else if (!unlabelled.equals(name) || PAIRS.matcher(name).lookingAt())
+        else if (PAIRS.matcher(name).find() || (isRefusal || label.lookingAt()) && DIGITS.matcher(digits).matches())
         {
             // As a name it would match nobody, and the certificate would stay in use.
             throw new CertificateException(place + " must have a whole fingerprint of SHA-256 or SHA-1, and the role " +

@@ -75,7 +75,8 @@ class RevocationsTest
 
     @ParameterizedTest
     @CsvSource({"SHA-256, sha256 Fingerprint=, :", "SHA-1, SHA1 Fingerprint=, :", "SHA-256, 'SHA256: ', :",
-        "SHA-256, '', ''", "SHA-1, '', ' '"})
+        "SHA-256, '', ''", "SHA-1, '', ' '", "SHA-256, 'SHA-256 Fingerprint ', :", "SHA-256, 'SHA256 ', :",
+        "SHA-256, sha2-256 Fingerprint=, :", "SHA-1, 'Thumbprint: \u200E', ''"})
     void shouldRefuseACertificateAndAdmitItsRenewalWhenTheFileHasItsFingerprint(
         final String algorithm, final String label, final String delimiter) throws Exception
     {
@@ -123,7 +124,8 @@ class RevocationsTest
 
     @ParameterizedTest
     @ValueSource(strings = {"sha256 Fingerprint=%.62s none", "%.62s none", "SHA256:%s read", "%s write",
-        "sha256 Fingerprint=%.30s...:9B none", "MD5 Fingerprint=%.47s none"})
+        "sha256 Fingerprint=%.30s...:9B none", "MD5 Fingerprint=%.47s none", "Cert hash (SHA256) %s none",
+        "0123456789abcdef0123456789abcdef0123456 none"})
     void shouldNameTheLineWhenAFingerprintWouldRevokeNothing(final String form) throws Exception
     {
         final String line = form.formatted(HexFormat.ofDelimiter(":").formatHex(digest("SHA-256", stolen)));
@@ -132,10 +134,12 @@ class RevocationsTest
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"cafe", "0123456789abcdef0123456789abcdef01234567", "sha256-service"})
+    @ValueSource(strings = {"cafe", "0123456789abcdef0123456789abcdef01234567", "sha256-service", "sha256:x", "::1"})
     void shouldKeepARuleForANameWhenItLooksLikeAFingerprint(final String name) throws Exception
     {
-        final List<X509Certificate> chain = List.of(certificateIn(pki.issue(name, Role.WRITE)));
+        pki.authority.issue(pki.of("odd"), new ClientIdentity(name, Role.WRITE), Instant.now().minusSeconds(60),
+            Instant.now().plusSeconds(600));
+        final List<X509Certificate> chain = List.of(certificateIn(pki.of("odd")));
         assertEquals(new ClientIdentity(name, Role.READ), withRoles(name + " read").admit(chain, Instant.now()));
     }
 }
